@@ -65,8 +65,13 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/set-up/token-command.ts')).tokenCommand,
   },
   {
+    name: 'user',
+    summary: 'Give out kubeconfigs to people, and take them back',
+    load: async () => (await import('./commands/operate/user-command.ts')).userCommand,
+  },
+  {
     name: 'certs',
-    summary: 'Show and renew the certificates of this host, or upload the shared ones for new control-plane hosts',
+    summary: 'Show and renew the certificates of this host, replace the keys of the cluster, or upload them',
     load: async () => (await import('./commands/operate/certs-command.ts')).certsCommand,
   },
   {

@@ -2,6 +2,7 @@ import 'reflect-metadata';
 import { type KeyObject, X509Certificate, createPrivateKey, webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
 import { formatIp, parseIp } from '@wherry/basics';
+import { findSigner } from './cluster-keys.ts';
 import { distinguishedName } from './names.ts';
 
 /** A certificate and its private key, both PEM. */
@@ -130,7 +131,7 @@ export function isUsableCertificate(
 ) {
   const cert = new X509Certificate(pair.cert);
   return (
-    cert.verify(new X509Certificate(ca.cert).publicKey) &&
+    findSigner(pair.cert, ca.cert) !== undefined &&
     cert.checkPrivateKey(createPrivateKey(pair.key)) &&
     cert.validToDate.getTime() > now.getTime() &&
     (names.dnsNames ?? []).every((name) => cert.checkHost(name, { subject: 'never' }) !== undefined) &&

@@ -84,12 +84,20 @@ export async function ensureCa(dir: string, name: string, commonName: string, no
   return certificate;
 }
 
-/** Creates the key for service account tokens. It is RSA as in kubeadm, because upstream's components expect that. */
 async function ensureServiceAccountKey(dir: string): Promise<void> {
   if (existsSync(join(dir, 'sa.key'))) return;
-  const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
-  await writeSecretFile(join(dir, 'sa.key'), privateKey.export({ type: 'pkcs1', format: 'pem' }).toString());
-  await writeSecretFile(join(dir, 'sa.pub'), publicKey.export({ type: 'spki', format: 'pem' }).toString());
+  const { privateKey, publicKey } = createServiceAccountKey();
+  await writeSecretFile(join(dir, 'sa.key'), privateKey);
+  await writeSecretFile(join(dir, 'sa.pub'), publicKey);
+}
+
+/** Creates a key for service account tokens. It is RSA as in kubeadm, because upstream's components expect that. */
+export function createServiceAccountKey(): { privateKey: string; publicKey: string } {
+  return generateKeyPairSync('rsa', {
+    modulusLength: 2048,
+    privateKeyEncoding: { type: 'pkcs1', format: 'pem' },
+    publicKeyEncoding: { type: 'spki', format: 'pem' },
+  });
 }
 
 /** Derives sa.pub from sa.key, unless it is intact. */

@@ -2,6 +2,7 @@ export { type IssueOptions, type KeyPair, createCa, issue, renew } from './certi
 export {
   type ClusterPkiOptions,
   clusterLeaves,
+  createServiceAccountKey,
   ensureClusterPki,
   ensureLeafCertificate,
   ensureServiceAccountPublicKey,

@@ -19,6 +19,7 @@ const onAHost = [
   'doctor',
   'token',
   'certs',
+  'user',
   'up',
   'down',
   'etcd',

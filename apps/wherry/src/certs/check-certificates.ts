@@ -10,9 +10,10 @@ import {
 const dayMs = 86_400_000;
 /** Wherry and the kubelet renew their certificates long before this. */
 const certificateWarningMs = 30 * dayMs;
-/** The end of an authority is the end of the cluster, so the owner needs more time. */
+/** Only the owner replaces an authority, and only while it is valid. */
 const authorityWarningMs = 365 * dayMs;
 
+export const rotateRemedy = 'run "wherry certs rotate" on a control plane';
 export const rejoinRemedy =
   'run "wherry token create --print-join-command" on a control plane, and the printed command on this host';
 
@@ -37,9 +38,8 @@ export function checkCertificates({ certificates, authorities }: HostCertificate
     if (cert === undefined) return [];
     return [{ name: known.name, cert, warningMs: certificateWarningMs, remedy: remedyFor(cert, authorityOf(found)) }];
   });
-  const remedy = 'an authority cannot be replaced: create a new cluster, and move the workloads to it';
   const signers = authorities.flatMap(({ name, cert }): Expiring[] =>
-    cert === undefined ? [] : [{ name, cert, warningMs: authorityWarningMs, remedy }],
+    cert === undefined ? [] : [{ name, cert, warningMs: authorityWarningMs, remedy: rotateRemedy }],
   );
   return [...damaged, ...checkGroup('certificates', leaves, now), ...checkGroup('authorities', signers, now)];
 }

@@ -2,6 +2,7 @@ import { X509Certificate, createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { certificateProblem, pemFileProblem } from '@wherry/basics';
 import { parseKubeconfig } from '@wherry/client';
+import { findSigner } from '@wherry/pki/cluster-keys';
 import type { ClusterPaths } from '../host/paths.ts';
 import { readFileIfExists } from '../host/processes/proc.ts';
 import {
@@ -118,7 +119,7 @@ export function isOwnCertificate(cert: string, authority: FoundAuthority | undef
   const certificate = new X509Certificate(cert);
   if (authority?.cert === undefined || certificate.publicKey.asymmetricKeyDetails?.namedCurve !== 'prime256v1')
     return false;
-  return certificate.verify(new X509Certificate(authority.cert).publicKey);
+  return findSigner(cert, authority.cert) !== undefined;
 }
 
 export function isValidAt(cert: string, now: Date): boolean {

@@ -3,6 +3,7 @@ import type { FileProblem } from '@wherry/basics';
 import { clusterServers, parseKubeconfig } from '@wherry/client';
 import type { Host } from '../config/host.ts';
 import { kubeconfigPath } from '../daemons/components.ts';
+import { hasSuperAdmin } from '../host/kubeconfigs/admin-files.ts';
 import type { IdentityName } from '../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { readFileIfExists } from '../host/processes/proc.ts';
@@ -14,13 +15,20 @@ interface KnownCluster {
 }
 
 /** Returns the kubeconfigs of a host. The kubelet's is first, because a worker requests the next one with it. */
-export function kubeconfigNames({ role }: Host): IdentityName[] {
+export function kubeconfigNames(paths: ClusterPaths, { role }: Host): IdentityName[] {
   const node: IdentityName[] = ['kubelet', 'kube-proxy'];
-  return role === 'worker' ? node : [...node, 'controller-manager', 'scheduler', 'admin'];
+  if (role === 'worker') return node;
+  return [
+    ...node,
+    'controller-manager',
+    'scheduler',
+    ...(hasSuperAdmin(paths) ? (['super-admin'] as const) : []),
+    'admin',
+  ];
 }
 
 export function intactKubeconfigs(paths: ClusterPaths, host: Host): KnownCluster[] {
-  return kubeconfigNames(host)
+  return kubeconfigNames(paths, host)
     .map((name) => readHostKubeconfig(paths, name))
     .filter((found) => 'servers' in found);
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { clusterLeaves, etcdLeaves, issue, type KeyPair, writeKeyPair } from '@wherry/pki';
 import { userUrls, apiserverUrls } from '../config/cluster-configuration.ts';
 import { controlPlanesOf, type Host, isSingleHost } from '../config/host.ts';
+import { adminName } from '../host/kubeconfigs/admin-files.ts';
 import {
   certificateUser,
   clientLeaves,
@@ -15,7 +16,7 @@ import type { ClusterPaths } from '../host/paths.ts';
 import { apiserverNames, memberNames, servingLeaves } from './certificates.ts';
 import { certificatePath } from './find-certificates.ts';
 import { intactKubeconfigs } from './host-kubeconfigs.ts';
-import { kubeletClientCertificate } from './known-certificates.ts';
+import { adminCertificate, kubeletClientCertificate } from './known-certificates.ts';
 import { requestAsNode, saveCertificate } from './renew-certificates.ts';
 
 /** Issues one certificate of a control plane as at its set-up. `name` and `signer` are paths below the `pki` folder. */
@@ -31,13 +32,22 @@ export async function issuePair(
     ...clusterLeaves(apiserverNames(host)),
     ...etcdLeaves(memberNames(host)),
     ...servingLeaves(host),
-    ...clientLeaves(host.nodeName),
+    ...clientLeaves(paths, host.nodeName),
   }[name]!;
   await writeKeyPair(paths.pki, name, await issue(readPair(paths, signer), { ...options, now }));
 }
 
 export async function issueNodeCertificate(paths: ClusterPaths, host: Host, now: Date): Promise<void> {
   await saveCertificate(paths, kubeletClientCertificate, await issueClient(paths, host, 'kubelet', now));
+}
+
+export async function issueAdmin(paths: ClusterPaths, group: string): Promise<void> {
+  const pair = await issue(readPair(paths, 'ca'), {
+    commonName: adminName,
+    organizations: [group],
+    usages: ['client'],
+  });
+  await saveCertificate(paths, adminCertificate, pair);
 }
 
 /** Writes a kubeconfig with the servers of another one. A control plane that has lost all of them uses its own apiserver. */
@@ -59,9 +69,9 @@ async function userOf(paths: ClusterPaths, host: Host, name: IdentityName, now: 
 }
 
 function issueClient(paths: ClusterPaths, { nodeName }: Host, name: IdentityName, now: Date): Promise<KeyPair> {
-  return issue(readPair(paths, 'ca'), { ...clientLeaves(nodeName)[`${name}-client`]!, now });
+  return issue(readPair(paths, 'ca'), { ...clientLeaves(paths, nodeName)[`${name}-client`]!, now });
 }
 
-function readPair({ pki }: ClusterPaths, name: string): KeyPair {
+export function readPair({ pki }: ClusterPaths, name: string): KeyPair {
   return { cert: readFileSync(join(pki, `${name}.crt`), 'utf8'), key: readFileSync(join(pki, `${name}.key`), 'utf8') };
 }

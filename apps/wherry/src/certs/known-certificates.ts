@@ -70,10 +70,20 @@ export const kubeletClientCertificate: KnownCertificate = kubeletCertificate(
 
 const embeddedPrefix = 'the certificate embedded in the kubeconfig file for';
 
+/** The controller-manager applies the folder of manifests with it, unless the host has super-admin.kubeconfig. */
+export const adminCertificate: KnownCertificate = kubeconfigCertificate('admin', `${embeddedPrefix} the admin to use`, {
+  usedBy: 'controller-manager',
+});
+
+export const kubeProxyCertificate: KnownCertificate = kubeconfigCertificate(
+  'kube-proxy',
+  `${embeddedPrefix} kube-proxy to use`,
+  { usedBy: 'kube-proxy', controlPlane: false },
+);
+
 /** Certificates in the order in which they are shown. */
 export const knownCertificates: readonly KnownCertificate[] = [
-  // The controller-manager applies the folder of manifests as the administrator.
-  kubeconfigCertificate('admin', `${embeddedPrefix} the admin to use`, { usedBy: 'controller-manager' }),
+  adminCertificate,
   certificateFile('apiserver', 'apiserver', 'ca', 'the certificate for serving the Kubernetes API', 'apiserver'),
   certificateFile(
     'apiserver-etcd-client',
@@ -121,10 +131,7 @@ export const knownCertificates: readonly KnownCertificate[] = [
     'the certificate for the front proxy client',
     'apiserver',
   ),
-  kubeconfigCertificate('kube-proxy', `${embeddedPrefix} kube-proxy to use`, {
-    usedBy: 'kube-proxy',
-    controlPlane: false,
-  }),
+  kubeProxyCertificate,
   {
     ...certificateFile('kubelet', 'kubelet', 'ca', 'the certificate the kubelet serves with', 'kubelet'),
     optional: true,
@@ -134,4 +141,8 @@ export const knownCertificates: readonly KnownCertificate[] = [
   kubeletCertificate('kubelet-server-current', 'the serving certificate of the kubelet, signed by the cluster'),
   certificateFile('scheduler', 'scheduler', 'ca', 'the certificate the scheduler serves with', 'scheduler'),
   kubeconfigCertificate('scheduler', `${embeddedPrefix} the scheduler to use`, { usedBy: 'scheduler' }),
+  kubeconfigCertificate('super-admin', `${embeddedPrefix} the super-admin to use`, {
+    usedBy: 'controller-manager',
+    optional: true,
+  }),
 ];

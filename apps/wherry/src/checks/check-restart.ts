@@ -2,6 +2,7 @@ import { loadKubeconfig, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import type { Component } from '../config/host.ts';
 import type { DaemonManager } from '../daemons/managers/daemon-manager.ts';
+import { mastersKubeconfig } from '../host/kubeconfigs/admin-files.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { findStartProblems } from './check-flags.ts';
 
@@ -60,7 +61,7 @@ async function valuesToDecrypt(
   const { sampleStoredValues } = await import('../store/sample-values.ts');
   try {
     using etcd = new EtcdClient({ pki: paths.pki, endpoints: [endpoint] });
-    await using client = new RestClient(loadKubeconfig({ path: paths.adminKubeconfig }).config);
+    await using client = new RestClient(loadKubeconfig({ path: mastersKubeconfig(paths) }).config);
     return await sampleStoredValues(etcd, client);
   } catch (error) {
     // The restart may be the repair of an apiserver that does not answer.

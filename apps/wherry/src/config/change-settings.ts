@@ -95,9 +95,7 @@ const fixedFields = ['networking', 'podNetwork', 'controlPlaneEndpoint', 'announ
 
 /** Returns the fields that differ and cannot be changed after the creation of a cluster. */
 export function changedFixedFields(before: ClusterConfiguration, after: ClusterConfiguration): string[] {
-  const changed: string[] = fixedFields.filter((field) => !isSameSettings(before[field], after[field]));
-  const isSameNames = isSameSettings(before.apiServer?.certSANs ?? [], after.apiServer?.certSANs ?? []);
-  return isSameNames ? changed : [...changed, 'apiServer.certSANs'];
+  return fixedFields.filter((field) => !isSameSettings(before[field], after[field]));
 }
 
 export function isSameSettings(a: unknown, b: unknown): boolean {

@@ -104,6 +104,10 @@ function announcementProblems(cluster: ClusterConfiguration): string[] {
   return proxyModeOf(cluster) === 'none' ? needs('a proxy mode other than none, to close the other ports') : [];
 }
 
+/** The ConfigMap in kube-system with the configuration of a cluster of `init`. */
+export const clusterConfigurationMapName = 'wherry-config';
+export const clusterConfigurationKey = 'ClusterConfiguration';
+
 export interface HostNetwork {
   name: string;
   /** Range of the network. It may contain the address of the host, as in `10.0.0.5/8`. */

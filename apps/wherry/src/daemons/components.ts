@@ -4,6 +4,7 @@ import type { ControlPlane } from '../config/control-plane.ts';
 import type { Component } from '../config/host.ts';
 import { hasKubeletLink } from '../host/files/kubelet-link.ts';
 import { apiserverDataFolder } from '../host/host.ts';
+import { mastersKubeconfig } from '../host/kubeconfigs/admin-files.ts';
 import { listAddresses } from '../host/network/node-addresses.ts';
 import { cgroupRootOf, clusterPaths, type ClusterPaths } from '../host/paths.ts';
 
@@ -106,7 +107,7 @@ export function controllerManagerComponent(
     `--cluster-cidr=${settings.podCidr}`,
     `--manifests-dir=${join(paths.config, 'cluster-manifests')}`,
     // Manifests can grant any role. Only root can write them, and root can read this kubeconfig anyway.
-    `--manifests-kubeconfig=${paths.adminKubeconfig}`,
+    `--manifests-kubeconfig=${mastersKubeconfig(paths)}`,
     '--leader-elect=true',
     ...servingFlags(paths, 'controller-manager'),
   ]);

@@ -12,6 +12,8 @@ export interface CertificateSigningSpec {
   /** Key usages under their names in the Kubernetes API: `client auth`, `digital signature`, ... */
   readonly usages: readonly string[];
   readonly expirationSeconds?: number | undefined;
+  /** If set, the client approves its own request with this reason. */
+  readonly approvalReason?: string | undefined;
 }
 export interface CertificateWaitOptions {
   /** Time limit for approval and signing. Default: 15 minutes, as in upstream's kubelet. */
@@ -40,6 +42,10 @@ export async function requestCertificate(
   } as CertificateSigningRequest;
   const deadline = performance.now() + timeoutMs;
   const { metadata } = await requests.create(object, { signal });
+  if (spec.approvalReason !== undefined) {
+    const status = { conditions: [{ type: 'Approved', status: 'True', reason: spec.approvalReason }] };
+    await requests.patch(metadata.name, { status }, { type: 'merge', subresource: 'approval', signal });
+  }
   for (let delayMs = firstRetryDelayMs; ; delayMs = Math.min(2 * delayMs, maxRetryDelayMs)) {
     const found = await getIfReachable(() => requests.get(metadata.name, { signal }));
     const certificate = found && issuedCertificate(found);

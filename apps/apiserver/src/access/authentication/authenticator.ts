@@ -16,6 +16,7 @@ import { ServiceAccountAuthenticator } from './authenticate-service-account.ts';
 import { parseTokenAuthFile, StaticTokenAuthenticator } from './authenticate-static-token.ts';
 import { takeBearerToken } from './bearer-token.ts';
 import { issuerOfFlags, type JwtIssuer, type OidcOptions } from './jwt-issuer.ts';
+import { closeWhenRemoved, isRemovedUser } from './removed-users.ts';
 import type { ServiceAccountKeys } from './service-account-keys.ts';
 import type { FindCachedObject, TokenAuthenticatorResult } from './token-authenticator.ts';
 
@@ -68,6 +69,7 @@ export class Authenticator {
   readonly options: AuthenticationOptions;
   /** Remaining lifetime of the client certificates that authenticated requests, in seconds. */
   readonly certificateLifetimes = new PlainHistogram(lifetimeBuckets);
+  readonly #lookUp: FindCachedObject;
   readonly #now: () => number;
   readonly #tokenNow: () => number;
   readonly #frontProxy: FrontProxyAuthenticator | undefined;
@@ -85,6 +87,7 @@ export class Authenticator {
     tokenNow = now,
   ) {
     this.options = options;
+    this.#lookUp = lookUp;
     this.#now = now;
     this.#tokenNow = tokenNow;
     this.#frontProxy = options.requestHeader && new FrontProxyAuthenticator(options.requestHeader);
@@ -124,8 +127,11 @@ export class Authenticator {
    * are never forwarded.
    * @returns undefined for invalid credentials (401)
    */
-  authenticateRequest(request: IncomingMessage): Promise<User | undefined> {
-    return this.authenticateOn(connectionOf(request.socket as TLSSocket), request);
+  async authenticateRequest(request: IncomingMessage): Promise<User | undefined> {
+    const user = await this.authenticateOn(connectionOf(request.socket as TLSSocket), request);
+    if (user === undefined || isRemovedUser(user, this.#lookUp)) return undefined;
+    closeWhenRemoved(request.socket, user, this.#lookUp);
+    return user;
   }
 
   /** Authenticates a request that arrived on the given connection. Public for tests. */

@@ -2,6 +2,8 @@ import type { PersistentVolume, Pod, Role, RoleBinding, VolumeAttachment } from 
 import type { KubeObject } from '@wherry/apimachinery';
 import { maxKeptFactor, type CacheObserver } from '../../cache/watch-cache.ts';
 import type { Served } from '../../registry/served.ts';
+import { isRemovedUser } from '../authentication/removed-users.ts';
+import type { FindCachedObject } from '../authentication/token-authenticator.ts';
 import type { Authorizer } from './authorizer.ts';
 import { AuthorizerChain, alwaysAllow, alwaysDeny, type AuthorizerLink, type BuiltInMode } from './authorizer-chain.ts';
 import { nodeRules } from './default-roles/node-rules.ts';
@@ -46,7 +48,8 @@ export function createAuthorization(
         return alwaysDeny;
     }
   };
-  return { authorizer: new AuthorizerChain(links, builtIn), rbac };
+  const lookUp: FindCachedObject = (id, key) => served.get(id)?.cache.get(key)?.object;
+  return { authorizer: new AuthorizerChain(links, builtIn, (user) => isRemovedUser(user, lookUp)), rbac };
 }
 
 function nodeAuthorizer(served: ReadonlyMap<string, Served>): NodeAuthorizer {

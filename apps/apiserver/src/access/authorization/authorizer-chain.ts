@@ -22,10 +22,16 @@ export function isPrivileged({ groups }: User): boolean {
 /** Calls the authorizers in order until one allows or denies the request. */
 export class AuthorizerChain implements Authorizer {
   readonly #builtIn: (mode: BuiltInMode) => Authorizer;
+  readonly #isRemoved: ((user: User) => boolean) | undefined;
   #links: readonly Authorizer[] = [];
 
-  constructor(links: readonly AuthorizerLink[], builtIn: (mode: BuiltInMode) => Authorizer) {
+  constructor(
+    links: readonly AuthorizerLink[],
+    builtIn: (mode: BuiltInMode) => Authorizer,
+    isRemoved?: (user: User) => boolean,
+  ) {
     this.#builtIn = builtIn;
+    this.#isRemoved = isRemoved;
     this.replace(links);
   }
 
@@ -35,6 +41,8 @@ export class AuthorizerChain implements Authorizer {
   }
 
   authorize(user: User, attributes: AuthorizationAttributes): AuthorizationDecision | Promise<AuthorizationDecision> {
+    // Kubelets verify certificates themselves, and only ask for a decision.
+    if (this.#isRemoved?.(user)) return { allowed: false, denied: true, reason: 'the user was removed' };
     return isPrivileged(user) ? allowedWithoutReason : askInOrder(this.#links, user, attributes, noOpinion);
   }
 

@@ -14,6 +14,7 @@ import type { KubeObject } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 import { stringify } from 'yaml';
+import { clusterConfigurationKey, clusterConfigurationMapName } from '../../config/cluster-configuration.ts';
 import { certificatesSecretName } from './certificates-secret.ts';
 import { clusterInfoKubeconfig, clusterInfoName, clusterInfoNamespace } from './cluster-info.ts';
 import { defaultBootstrapTokenGroup } from './token.ts';
@@ -26,8 +27,6 @@ export interface BootstrapObjectsOptions {
   readonly configuration?: object | undefined;
 }
 
-export const clusterConfigurationMapName = 'wherry-config';
-export const clusterConfigurationKey = 'ClusterConfiguration';
 const configurationRole = 'wherry:cluster-config';
 const podNetwork = 'wherry:pod-network';
 

@@ -4,6 +4,7 @@ import { type Secret, secrets } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 import { readFileIfPresent, writePublicFile, writeSecretFile } from '@wherry/pki';
+import { sharedFiles } from '@wherry/pki/cluster-keys';
 import {
   createBootstrapToken,
   parseBootstrapToken,
@@ -12,18 +13,6 @@ import {
 } from './token.ts';
 
 export const certificatesSecretName = 'kubeadm-certs';
-
-/** Files below the `pki` folder that all control planes of a cluster share. */
-const sharedFiles: readonly string[] = [
-  'ca.crt',
-  'ca.key',
-  'front-proxy-ca.crt',
-  'front-proxy-ca.key',
-  'sa.pub',
-  'sa.key',
-  'etcd/ca.crt',
-  'etcd/ca.key',
-];
 
 const secretLifetimeMs = 2 * 3_600_000;
 

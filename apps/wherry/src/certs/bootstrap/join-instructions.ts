@@ -2,8 +2,11 @@ import { configMaps } from '@wherry/api';
 import { joinHostPort, shellWord } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { parse } from 'yaml';
-import { parseEndpoint } from '../../config/cluster-configuration.ts';
-import { clusterConfigurationKey, clusterConfigurationMapName } from './bootstrap-objects.ts';
+import {
+  clusterConfigurationKey,
+  clusterConfigurationMapName,
+  parseEndpoint,
+} from '../../config/cluster-configuration.ts';
 import { caCertHashes } from './ca-cert-hash.ts';
 import { clusterInfoName, clusterInfoNamespace, parseClusterInfo } from './cluster-info.ts';
 

@@ -8,6 +8,9 @@ export interface ClientIdentity {
   readonly organizations?: readonly string[] | undefined;
   /** Name of the signer, such as `kubernetes.io/kube-apiserver-client`. */
   readonly signerName: string;
+  readonly expirationSeconds?: number;
+  /** If set, the client approves its own request with this reason. */
+  readonly approvalReason?: string;
 }
 
 export const kubeProxyIdentity: ClientIdentity = {
@@ -26,13 +29,13 @@ const timeoutMs = 120_000;
 /** Creates a key, and returns it with a client certificate that the cluster has signed for it. */
 export async function requestClientCertificate(
   client: RestClient,
-  { commonName, organizations = [], signerName }: ClientIdentity,
+  { commonName, organizations = [], ...spec }: ClientIdentity,
   timeouts: CertificateWaitOptions = {},
 ): Promise<KeyPair> {
   const { request, key } = await createCertificateRequest({ commonName, organizations });
   const usages = ['digital signature', 'client auth'];
   const limits = { timeoutMs: timeouts.timeoutMs ?? timeoutMs, signal: timeouts.signal };
-  const attempt = () => requestCertificate(client, { request, signerName, usages }, limits);
+  const attempt = () => requestCertificate(client, { ...spec, request, usages }, limits);
   const cert = await retry(attempt, { ...limits, intervalMs: 1_000, isTemporary: isTemporaryFailure });
   return { cert, key };
 }

@@ -33,8 +33,8 @@ export const controlPlaneFileControls: readonly CisControl[] = createControls([
   ['1.1.10', 'Owner of the files for network plugins', neverApplicable(noCni)],
   ['1.1.11', "Mode of the store's data directory", onControlPlane(modeCheck((files) => files.storeData, 0o700))],
   ['1.1.12', "Owner of the store's data directory", onControlPlane(ownerCheck((files) => files.storeData))],
-  ['1.1.13', "Mode of the administrator's kubeconfig", kubeconfigMode('admin')],
-  ['1.1.14', "Owner of the administrator's kubeconfig", kubeconfigOwner('admin')],
+  ['1.1.13', "Mode of the administrator's kubeconfig", kubeconfigMode('admin', 'super-admin')],
+  ['1.1.14', "Owner of the administrator's kubeconfig", kubeconfigOwner('admin', 'super-admin')],
   ['1.1.15', "Mode of the scheduler's kubeconfig", kubeconfigMode('scheduler')],
   ['1.1.16', "Owner of the scheduler's kubeconfig", kubeconfigOwner('scheduler')],
   ['1.1.17', "Mode of the controller-manager's kubeconfig", kubeconfigMode('controller-manager')],
@@ -78,12 +78,12 @@ function definitionOwner(name: DaemonName): ControlCheck {
   );
 }
 
-function kubeconfigMode(name: string): ControlCheck {
-  return modeCheck((files) => files.kubeconfigs[name] ?? [], ownerOnly);
+function kubeconfigMode(...names: string[]): ControlCheck {
+  return modeCheck((files) => names.flatMap((name) => files.kubeconfigs[name] ?? []), ownerOnly);
 }
 
-function kubeconfigOwner(name: string): ControlCheck {
-  return ownerCheck((files) => files.kubeconfigs[name] ?? []);
+function kubeconfigOwner(...names: string[]): ControlCheck {
+  return ownerCheck((files) => names.flatMap((name) => files.kubeconfigs[name] ?? []));
 }
 
 function onControlPlane(check: ControlCheck): ControlCheck {

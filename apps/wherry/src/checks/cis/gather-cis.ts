@@ -19,6 +19,7 @@ import { kubeconfigPath } from '../../daemons/components.ts';
 import { unitName } from '../../daemons/managers/systemd-manager.ts';
 import { serviceFilePath } from '../../daemons/service-files.ts';
 import { hostRecordPath } from '../../host/host.ts';
+import { mastersKubeconfig } from '../../host/kubeconfigs/admin-files.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findRunningDaemons, type RunningDaemon } from '../../host/processes/running-daemons.ts';
 import { upSettingsPath } from '../../host/single-host.ts';
@@ -33,7 +34,7 @@ import type {
 } from './facts.ts';
 
 const unitFolder = '/etc/systemd/system';
-const kubeconfigs = ['admin', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'];
+const kubeconfigs = ['admin', 'super-admin', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'];
 
 /** Namespaces of the cluster itself. */
 const systemNamespaces = ['kube-system', 'kube-public', 'kube-node-lease'];
@@ -44,8 +45,8 @@ export async function gatherCisFacts(paths: ClusterPaths): Promise<CisFacts> {
   const kubelet = daemons.find(({ name }) => name === 'kubelet');
   const fileOf = (flag: string): unknown => readYaml(apiserver?.flags.get(flag));
   // Only control planes have the administrator's kubeconfig.
-  const isAdmin = existsSync(paths.adminKubeconfig);
-  await using client = isAdmin ? new RestClient(loadKubeconfig({ path: paths.adminKubeconfig }).config) : undefined;
+  const isAdmin = existsSync(mastersKubeconfig(paths));
+  await using client = isAdmin ? new RestClient(loadKubeconfig({ path: mastersKubeconfig(paths) }).config) : undefined;
   return {
     daemons,
     hostname: hostname().toLowerCase(),

@@ -49,7 +49,9 @@ export function isEverybody({ kind, name }: Subject): boolean {
 
 /** Whether Kubernetes itself has created a user, group or service account. */
 export function isSystemSubject({ kind, name, namespace }: Subject): boolean {
-  return kind === 'ServiceAccount' ? namespace === 'kube-system' : /^(system|kubeadm):/.test(name);
+  return kind === 'ServiceAccount'
+    ? namespace === 'kube-system'
+    : /^(system|kubeadm|wherry:user:kubernetes-admin):/.test(name);
 }
 
 /** Whether a rule allows one of the verbs for the resource, which may have a subresource. */

@@ -3,6 +3,7 @@ import { shellWord } from '@wherry/basics';
 import { RestClient } from '@wherry/client';
 import { checkCertificates } from '../../certs/check-certificates.ts';
 import { findCertificates } from '../../certs/find-certificates.ts';
+import { checkRotation } from '../../certs/rotation/host-progress.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import type { Host } from '../../config/host.ts';
 import { finding, type Finding } from '../../host/finding.ts';
@@ -25,7 +26,10 @@ const timeoutMs = 4_000;
 export async function checkMembership(paths: ClusterPaths, host: Host, now: Date): Promise<Finding[]> {
   const groups = await Promise.all([
     orUnchecked('files', async () => checkFiles(paths, host)),
-    orUnchecked('certificates', async () => checkCertificates(findCertificates(paths), now)),
+    orUnchecked('certificates', async () => [
+      ...checkCertificates(findCertificates(paths), now),
+      ...checkRotation(paths),
+    ]),
     orUnchecked('ranges', async () =>
       checkRanges(host.cluster, await gatherRoutes(familiesOf(host.cluster.networking))),
     ),

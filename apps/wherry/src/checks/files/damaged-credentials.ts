@@ -2,15 +2,17 @@ import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto'
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { certificateProblem, type FileProblem, keyPairProblems, pemContentProblem } from '@wherry/basics';
-import { describeLostKeys, findLostKeys } from '@wherry/pki/cluster-keys';
+import { describeLostKeys, findLostKeys, findSigner } from '@wherry/pki/cluster-keys';
 import { rejoinRemedy } from '../../certs/check-certificates.ts';
 import { certificatePath } from '../../certs/find-certificates.ts';
 import { intactKubeconfigs, kubeconfigNames, readHostKubeconfig } from '../../certs/host-kubeconfigs.ts';
 import { certificateAuthorities, knownCertificates, kubeletClientCertificate } from '../../certs/known-certificates.ts';
 import { copyRemedy } from '../../certs/lost-keys.ts';
+import { findUnfinishedKeyFiles } from '../../certs/rotation/key-journal.ts';
 import { type Host, isSingleHost } from '../../config/host.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
 import { type Damage, extractionAdvice, writeRecordText } from '../../host/files/record-file.ts';
+import { hasSuperAdmin } from '../../host/kubeconfigs/admin-files.ts';
 import type { IdentityName } from '../../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { hasStateFolder } from './damaged-records.ts';
@@ -20,6 +22,8 @@ const issuer = () => import('../../certs/issue-again.ts');
 
 /** Returns the damaged keys, certificates and kubeconfigs, in the order in which they can be rebuilt. */
 export function findDamagedCredentials(paths: ClusterPaths, host: Host): Damage[] {
+  const unfinished = findUnfinishedKeyFiles(paths);
+  if (unfinished !== undefined) return [unfinished];
   const trust = findDamagedTrust(paths, host);
   if (host.role === 'worker') return trust.some(({ remedy }) => remedy) ? trust : [...trust, ...ofWorker(paths, host)];
   const lost = findLostKeys(paths.pki).filter(({ path }) => !trust.some(({ files }) => files.includes(path)));
@@ -50,6 +54,7 @@ function ofPairs(paths: ClusterPaths, host: Host): Damage[] {
   return own.flatMap(({ storage, authority }): Damage[] => {
     if (storage.as === 'kubelet') return [];
     const name = storage.as === 'pair' ? storage.path : storage.pair;
+    if (name === 'super-admin-client' && !hasSuperAdmin(paths)) return [];
     const [cert, key] = [join(paths.pki, `${name}.crt`), join(paths.pki, `${name}.key`)];
     const found = summarize(keyPairProblems(cert, key));
     if (found.files.length === 0) return [];
@@ -62,8 +67,7 @@ function ofPairs(paths: ClusterPaths, host: Host): Damage[] {
 
 function isForeign(certPath: string, authorityPath: string): boolean {
   if ((certificateProblem(certPath) ?? certificateProblem(authorityPath)) !== undefined) return false;
-  const read = (path: string): X509Certificate => new X509Certificate(readFileSync(path));
-  return !read(certPath).verify(read(authorityPath).publicKey);
+  return findSigner(readFileSync(certPath, 'utf8'), readFileSync(authorityPath, 'utf8')) === undefined;
 }
 
 function ofPublicKey({ pki }: ClusterPaths): Damage[] {
@@ -76,13 +80,13 @@ function ofPublicKey({ pki }: ClusterPaths): Damage[] {
 function ofClients(paths: ClusterPaths, host: Host): Damage[] {
   const node = isSingleHost(host) || !hasStateFolder(paths) ? [] : nodeCertificateProblems(paths);
   const rebuild = async (now: Date): Promise<void> => (await issuer()).issueNodeCertificate(paths, host, now);
-  const kubeconfigs = kubeconfigNames(host).flatMap((name) => ofKubeconfig(paths, host, name));
+  const kubeconfigs = kubeconfigNames(paths, host).flatMap((name) => ofKubeconfig(paths, host, name));
   return node.length === 0 ? kubeconfigs : [{ ...summarize(node), rebuild }, ...kubeconfigs];
 }
 
 /** A worker has no key of an authority. It needs the certificate of its node, and one kubeconfig with the servers. */
 function ofWorker(paths: ClusterPaths, host: Host): Damage[] {
-  const kubeconfigs = kubeconfigNames(host).flatMap((name) => ofKubeconfig(paths, host, name));
+  const kubeconfigs = kubeconfigNames(paths, host).flatMap((name) => ofKubeconfig(paths, host, name));
   const node = nodeCertificateProblems(paths);
   const stored = node.flatMap(fromStoredCertificate);
   if (stored.length === node.length && intactKubeconfigs(paths, host).length > 0) return [...stored, ...kubeconfigs];

@@ -1,15 +1,16 @@
 import { resolve } from 'node:path';
 import {
+  alignColumns,
   bool,
   CliError,
   type CommandSpec,
   defineCommand,
+  duration,
   type Invocation,
+  shortDuration,
   string,
   throwCollected,
   UsageError,
-  alignColumns,
-  shortDuration,
 } from '@wherry/command-line';
 import { generateCertificateKey, uploadCertificates } from '../../certs/bootstrap/certificates-secret.ts';
 import {
@@ -24,16 +25,17 @@ import { hasHadKeys, requireClusterKeys } from '../../certs/lost-keys.ts';
 import { renewCertificate } from '../../certs/renew-certificates.ts';
 import { checkRestart } from '../../checks/check-restart.ts';
 import { checkFiles, repairFiles } from '../../checks/files/repair-files.ts';
-import { failOnProblems } from '../../checks/host-checks.ts';
+import { failOnProblems, withPlainErrors } from '../../checks/host-checks.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { healthProblem, waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { hasUpServices } from '../../daemons/service-files.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
+import { requireRoot } from '../../host/requirements.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
 import { adminClient } from '../admin-client.ts';
-import { homeFlag } from '../flags.ts';
+import { homeFlag, requireArguments } from '../flags.ts';
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
@@ -98,6 +100,36 @@ wherry certs renew all --restart`,
   },
 });
 
+const rotateCommand = defineCommand({
+  name: 'rotate',
+  summary: 'Replace the authorities of the cluster and the key of its service accounts',
+  usage: '[flags]',
+  description: `Replace the authorities of the cluster and the key of its service accounts. Run the command on one control plane; the other
+hosts follow by themselves. Pods keep running. After any interruption, the same command goes on.
+
+  trust  All hosts trust the old and the new keys.
+  sign   The new keys sign. Hosts get new certificates, pods get new tokens, and the add-ons restart.
+  drop   All earlier kubeconfigs and tokens end. This step first names the hosts and pods that it would cut off, and
+         waits for them. It ends with a backup.`,
+  flags: {
+    ...homeFlag,
+    until: string('Last step to take: trust, sign or drop', 'drop'),
+    force: bool('Drop the old keys although workers or pods may still need them'),
+    timeout: duration('Limit of each wait for hosts or pods', 600_000),
+  },
+  run: async (invocation) => {
+    const { flags, out } = invocation;
+    requireArguments(invocation, []);
+    const { until, force, timeout: timeoutMs } = flags;
+    if (until !== 'trust' && until !== 'sign' && until !== 'drop')
+      throw new UsageError('--until must be trust, sign or drop');
+    requireRoot('wherry certs rotate');
+    const { rotateKeys } = await import('../../life-cycle/rotation/rotate-keys.ts');
+    const paths = pathsFromFlags(invocation, flags.home);
+    out(await withPlainErrors(() => rotateKeys(paths, { until, force, timeoutMs, print: out })));
+  },
+});
+
 const uploadCommand = defineCommand({
   name: 'upload',
   summary: 'Upload the certificates that control planes share, so that another control plane can join',
@@ -133,10 +165,10 @@ const keyCommand = defineCommand({
 export const certsCommand: CommandSpec = {
   name: 'certs',
   aliases: ['certificates'],
-  summary: 'Show and renew the certificates of this host, or upload the shared ones for new control-plane hosts',
+  summary: 'Show and renew the certificates of this host, replace the keys of the cluster, or upload them',
   usage: 'SUBCOMMAND',
   flags: {},
-  subcommands: [checkCommand, renewCommand, uploadCommand, keyCommand],
+  subcommands: [checkCommand, renewCommand, rotateCommand, uploadCommand, keyCommand],
 };
 
 function pathsFromFlags({ io }: Invocation, home: string): ClusterPaths {

@@ -1,8 +1,11 @@
 import { type CommandSpec, defineCommand, UsageError } from '@wherry/command-line';
+import { updateAdminKubeconfig } from '../../certs/users/admin-user.ts';
+import { withPlainErrors } from '../../checks/host-checks.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
-import { clusterPaths } from '../../host/paths.ts';
+import { withHostClient } from '../../host/kubeconfigs/api-problem.ts';
+import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
-import { hasPendingWork } from '../../life-cycle/maintenance/pending-work.ts';
+import { findClusterWork, hasPendingWork } from '../../life-cycle/maintenance/pending-work.ts';
 import { homeFlag } from '../flags.ts';
 
 export const maintainCommand: CommandSpec = defineCommand({
@@ -14,6 +17,7 @@ address of this host is gone and no flag gave it, move to the new one. Build the
 removed, and restore the link /var/lib/kubelet. Make a scheduled backup if one is due. Pods keep running.
 
 Missing and damaged files of this host are rebuilt. For those that cannot be, the command prints the remedy.
+While "wherry certs rotate" runs, the command does the part of this host.
 
 Each host runs this command by itself, at its start and regularly afterwards. It prints nothing if there is nothing to do.`,
   flags: homeFlag,
@@ -21,11 +25,24 @@ Each host runs this command by itself, at its start and regularly afterwards. It
     if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
     requireRoot('wherry maintain');
     const paths = clusterPaths(flags.home || undefined);
-    if (!(await hasPendingWork(paths, io.now()))) return;
-    using lock = new DisposableStack();
-    lock.use(await lockHost(paths));
-    // The command runs every two minutes, and rarely needs the code that does the work.
-    const { maintainHost } = await import('../../life-cycle/maintenance/maintain.ts');
-    await maintainHost(paths, out, io.now(), () => lock.dispose());
+    try {
+      if (!(await hasPendingWork(paths, io.now()))) return;
+      using lock = new DisposableStack();
+      lock.use(await lockHost(paths));
+      // The command runs every two minutes, and rarely needs the code that does the work.
+      const { maintainHost } = await import('../../life-cycle/maintenance/maintain.ts');
+      await maintainHost(paths, out, io.now(), () => lock.dispose());
+    } finally {
+      await withPlainErrors(() => doClusterWork(paths, out));
+    }
   },
 });
+
+async function doClusterWork(paths: ClusterPaths, out: (text: string) => void): Promise<void> {
+  const work = await findClusterWork(paths);
+  if (work === 'keys') await (await import('../../life-cycle/rotation/follow-plan.ts')).keepFollowingPlan(paths, out);
+  if (work !== 'admin') return;
+  using _lock = await lockHost(paths);
+  if (await withHostClient(paths, (client) => updateAdminKubeconfig(paths, client)))
+    out('admin.kubeconfig issued again\n');
+}

@@ -74,6 +74,20 @@ const unsetCommand = defineCommand({
   },
 });
 
+const addNameCommand = defineCommand({
+  name: 'add-api-name',
+  summary: "Add DNS names or IP addresses to the API's certificate",
+  usage: 'NAME... [flags]',
+  flags,
+  run: ({ flags: { home }, args, out }) => {
+    if (args.length === 0) throw new UsageError('no name was given');
+    return change(home, out, ({ cluster, ...others }) => {
+      const certSANs = [...new Set([...(cluster.apiServer?.certSANs ?? []), ...args])];
+      return { ...others, cluster: { ...cluster, apiServer: { ...cluster.apiServer, certSANs } } };
+    });
+  },
+});
+
 const editCommand = defineCommand({
   name: 'edit',
   summary: 'Edit the settings in the editor specified by KUBE_EDITOR or EDITOR',
@@ -147,7 +161,7 @@ cluster. A change restarts only the daemons of this host that it concerns, one a
 healthy, the old settings are restored. Then run "wherry settings apply" on the other hosts. New hosts get the settings
 when they join.`,
   flags,
-  subcommands: [setCommand, unsetCommand, editCommand, applyCommand, flagsCommand],
+  subcommands: [setCommand, unsetCommand, addNameCommand, editCommand, applyCommand, flagsCommand],
   run: async ({ flags: { home }, args, out, err }) => {
     if (args.length > 0) throw new UsageError(`unknown command ${JSON.stringify(args[0])}`);
     requireRoot('wherry settings');

@@ -6,6 +6,7 @@ import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
 import { ensureLeafCertificate, type IssueOptions, type KeyPair } from '@wherry/pki';
 import { parse, stringify } from 'yaml';
 import type { ClusterPaths } from '../paths.ts';
+import { adminGroupOf, adminName, mastersGroup } from './admin-files.ts';
 
 /** Name of the cluster, user and context in kubeconfigs. */
 export const wherryContext = 'wherry';
@@ -29,12 +30,16 @@ export interface KubeconfigFile {
   [field: string]: unknown;
 }
 
-export type IdentityName = 'admin' | 'controller-manager' | 'scheduler' | 'kubelet' | 'kube-proxy';
+export type IdentityName = 'admin' | 'super-admin' | 'controller-manager' | 'scheduler' | 'kubelet' | 'kube-proxy';
 
 /** Users of the daemons' kubeconfigs, with upstream's names. The file is `<config>/<name>.kubeconfig`. */
-function identities(nodeName: string): { name: IdentityName; commonName: string; organizations?: string[] }[] {
+function identities(
+  nodeName: string,
+  adminGroup: string,
+): { name: IdentityName; commonName: string; organizations?: string[] }[] {
   return [
-    { name: 'admin', commonName: 'kubernetes-admin', organizations: ['system:masters'] },
+    { name: 'admin', commonName: adminName, organizations: [adminGroup] },
+    { name: 'super-admin', commonName: 'kubernetes-super-admin', organizations: [mastersGroup] },
     { name: 'controller-manager', commonName: 'system:kube-controller-manager' },
     { name: 'scheduler', commonName: 'system:kube-scheduler' },
     { name: 'kubelet', commonName: `system:node:${nodeName}`, organizations: ['system:nodes'] },
@@ -43,12 +48,14 @@ function identities(nodeName: string): { name: IdentityName; commonName: string;
 }
 
 /** Returns the client certificates of the kubeconfigs, by their file names. */
-export function clientLeaves(nodeName: string): Record<string, IssueOptions> {
-  return Object.fromEntries(identities(nodeName).map((one) => [`${one.name}-client`, { ...one, usages: ['client'] }]));
+export function clientLeaves(paths: ClusterPaths, nodeName: string): Record<string, IssueOptions> {
+  return Object.fromEntries(
+    identities(nodeName, adminGroupOf(paths)).map((one) => [`${one.name}-client`, { ...one, usages: ['client'] }]),
+  );
 }
 
 export function kubeconfigFiles(): string[] {
-  return [...identities('').map(({ name }) => name), 'bootstrap-kubelet'].map((name) => `${name}.kubeconfig`);
+  return [...identities('', '').map(({ name }) => name), 'bootstrap-kubelet'].map((name) => `${name}.kubeconfig`);
 }
 
 export interface KubeconfigContents {
@@ -59,14 +66,14 @@ export interface KubeconfigContents {
   now: Date;
 }
 
-/** Writes a kubeconfig with a client certificate for the administrator and each daemon, or only for the given names. */
+/** Writes a kubeconfig with a client certificate for the administrators and each daemon, or only for the given names. */
 export async function writeKubeconfigs(
   paths: ClusterPaths,
   contents: KubeconfigContents,
   names?: readonly IdentityName[],
 ): Promise<void> {
   const { ca, now, servers } = contents;
-  for (const identity of identities(contents.nodeName)) {
+  for (const identity of identities(contents.nodeName, adminGroupOf(paths))) {
     if (names?.includes(identity.name) === false) continue;
     const pair = await ensureLeafCertificate(paths.pki, `${identity.name}-client`, ca, now, {
       ...identity,
@@ -102,16 +109,21 @@ export function editKubeconfig(path: string, change: (file: KubeconfigFile) => v
 
 /** Changes the URLs of the apiservers in all kubeconfigs of this host. */
 export function changeServers(paths: ClusterPaths, change: (servers: readonly string[]) => readonly string[]): void {
+  changeClusters(paths, (cluster) => {
+    const { server: _, extensions: __, ...others } = cluster;
+    return { ...clusterEntryOf([...new Set(change(clusterServers(cluster)))]), ...others };
+  });
+}
+
+type ClusterEntry = Parameters<typeof clusterServers>[0];
+
+export function changeClusters(paths: ClusterPaths, change: (cluster: ClusterEntry) => object): void {
   const present = kubeconfigFiles()
     .map((name) => join(paths.config, name))
     .filter((path) => existsSync(path));
   for (const path of present)
     editKubeconfig(path, ({ clusters }) => {
-      for (const entry of clusters ?? []) {
-        const cluster = entry['cluster'] as Parameters<typeof clusterServers>[0];
-        const { server: _, extensions: __, ...others } = cluster;
-        entry['cluster'] = { ...clusterEntryOf([...new Set(change(clusterServers(cluster)))]), ...others };
-      }
+      for (const entry of clusters ?? []) entry['cluster'] = change(entry['cluster'] as ClusterEntry);
     });
 }
 
@@ -124,16 +136,19 @@ export function certificateUser({ cert, key }: KeyPair): KubeconfigUser {
   return { 'client-certificate-data': base64(cert), 'client-key-data': base64(key) };
 }
 
-function buildKubeconfig(caCert: string, user: KubeconfigUser, servers: readonly string[]): KubeconfigFile {
+export function buildKubeconfig(
+  caCert: string,
+  user: KubeconfigUser,
+  servers: readonly string[],
+  { name, namespace }: { name: string; namespace?: string | undefined } = { name: wherryContext },
+): KubeconfigFile {
   return {
     apiVersion: 'v1',
     kind: 'Config',
-    clusters: [
-      { name: wherryContext, cluster: { ...clusterEntryOf(servers), 'certificate-authority-data': base64(caCert) } },
-    ],
-    users: [{ name: wherryContext, user }],
-    contexts: [{ name: wherryContext, context: { cluster: wherryContext, user: wherryContext } }],
-    'current-context': wherryContext,
+    clusters: [{ name, cluster: { ...clusterEntryOf(servers), 'certificate-authority-data': base64(caCert) } }],
+    users: [{ name, user }],
+    contexts: [{ name, context: { cluster: name, user: name, namespace } }],
+    'current-context': name,
   };
 }
 
@@ -142,7 +157,7 @@ function base64(text: string): string {
 }
 
 /** Kubeconfigs with which this host can query the cluster, in order of preference. */
-const kubeconfigs = ['admin', 'kubelet'];
+const kubeconfigs = ['super-admin', 'admin', 'kubelet'];
 
 /**
  * Returns the client configuration for the cluster of this host; undefined if the host does not belong to a cluster.

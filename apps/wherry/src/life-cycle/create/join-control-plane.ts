@@ -3,11 +3,15 @@ import { joinHostPort } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import { readFileIfPresent } from '@wherry/pki';
+import { sharedFiles } from '@wherry/pki/cluster-keys';
 import { downloadCertificates } from '../../certs/bootstrap/certificates-secret.ts';
+import { issueAdmin } from '../../certs/issue-again.ts';
+import { findGroup } from '../../certs/users/user-records.ts';
 import { apiPort } from '../../config/cluster-configuration.ts';
 import { hostControlPlane, httpsUrl, storeClientPort } from '../../config/host.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { writeHost } from '../../host/host.ts';
+import { adminName, mastersGroup } from '../../host/kubeconfigs/admin-files.ts';
 import { runAsMember } from '../../store/join-store.ts';
 import {
   hostAdminClient,
@@ -18,10 +22,6 @@ import {
   apiserverAddresses,
 } from '../steps/start-control-plane.ts';
 import { type SetupContext, runDaemon, startDaemon } from '../steps/start-daemons.ts';
-
-/** Certificates and keys that all control-plane hosts of a cluster share. */
-const sharedAuthorities = ['ca', 'front-proxy-ca', 'etcd/ca'].flatMap((name) => [`${name}.crt`, `${name}.key`]);
-export const sharedFiles: readonly string[] = [...sharedAuthorities, 'sa.key', 'sa.pub'];
 
 /**
  * Creates the certificates of an additional control plane, adds its member to the store, and starts its daemons.
@@ -45,6 +45,8 @@ export async function joinControlPlane(context: SetupContext, servers: readonly 
       return runDaemon(joined, hostDaemon(paths, joined.host, plane.name));
     });
   });
+  // A cluster of a released version has no binding for its administrator.
+  await issueAdmin(paths, (await findGroup(admin, adminName)) ?? mastersGroup);
   await startControllers(joined);
   return joined;
 }

@@ -1,11 +1,11 @@
 import { configMaps } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { CliError, statusOf } from '@wherry/command-line';
-import { clusterConfigurationKey, clusterConfigurationMapName } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { discoverClusterInfo } from '../../certs/bootstrap/discover.ts';
 import { blockingProblems, failOnProblems, warningTexts } from '../../checks/host-checks.ts';
 import { evaluateClocks } from '../../checks/host/evaluate-host.ts';
 import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { clusterConfigurationKey, clusterConfigurationMapName } from '../../config/cluster-configuration.ts';
 import { parseClusterConfiguration } from '../../config/configuration-file.ts';
 import type { ClockDifference } from '../../host/clock.ts';
 import type { JoinOptions } from './join-options.ts';

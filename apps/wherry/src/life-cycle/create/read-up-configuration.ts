@@ -1,3 +1,4 @@
+import { addedNameProblems } from '../../certs/api-names.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';
 import { changedFixedFields } from '../../config/change-settings.ts';
 import {
@@ -34,6 +35,7 @@ export function upConfigurationProblems({ cluster, init = {} }: Partial<Configur
   return [
     ...[...fixed, ...fields].map((field) => `--config: "wherry up" does not support ${field}; use "wherry init"`),
     ...(cluster === undefined ? [] : configurationProblems(cluster)),
+    ...(cluster === undefined ? [] : addedNameProblems(defaultClusterConfiguration(), cluster)),
     ...extraArgsProblems({ kubelet: kubeletExtraArgs ?? [] }),
   ];
 }

@@ -1,9 +1,12 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { configMaps } from '@wherry/api';
 import { familyOf, readAddressState, retry } from '@wherry/basics';
 import { isTemporaryFailure, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import type { KeyPair } from '@wherry/pki';
-import { areCaCertsPinned, parseCaCertHash } from '../../certs/bootstrap/ca-cert-hash.ts';
+import { writePublicFile } from '@wherry/pki';
+import { areCaCertsPinned, caCertHashes, parseCaCertHash } from '../../certs/bootstrap/ca-cert-hash.ts';
 import { clusterInfoName, clusterInfoNamespace, parseClusterInfo } from '../../certs/bootstrap/cluster-info.ts';
 import {
   kubeletIdentity,
@@ -14,6 +17,9 @@ import { rejoinRemedy } from '../../certs/check-certificates.ts';
 import { certificatePath, findCertificates, isValidAt } from '../../certs/find-certificates.ts';
 import { kubeletClientCertificate } from '../../certs/known-certificates.ts';
 import { saveCertificate } from '../../certs/renew-certificates.ts';
+import { removeOldKubeletCertificates } from '../../certs/rotation/change-files.ts';
+import { progressPath } from '../../certs/rotation/host-progress.ts';
+import { readPlan } from '../../certs/rotation/plan.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { findDamagedCredentials } from '../../checks/files/damaged-credentials.ts';
 import { blockingProblems, failOnProblems, newAddressProblems } from '../../checks/host-checks.ts';
@@ -36,22 +42,22 @@ import { joinWireguard } from '../steps/join-wireguard.ts';
 import { readCaCertificate } from '../steps/start-control-plane.ts';
 import { startDaemons } from '../steps/start-daemons.ts';
 import { waitForNode } from '../steps/start-node.ts';
-import { explainRejectedToken } from './join-discovery.ts';
+import { discoverCluster, explainRejectedToken } from './join-discovery.ts';
 import type { JoinOptions } from './join-options.ts';
 
 const reachTimeoutMs = 30_000;
 
 /**
  * Repairs a worker in place: it changes to the given server and to its own current address, and replaces certificates
- * that are not valid. It trusts only the authority that it already has, and changes nothing before the server is
- * verified and has signed the certificates.
+ * that are not valid. It trusts the authority that it already has, or with a token and a hash the one that has replaced
+ * it. Nothing changes before the server is verified and has signed the certificates.
  */
 export async function rejoin(options: JoinOptions): Promise<string> {
   const { paths, nodeName, token } = options;
   const before = requireHost(paths);
-  const caPem = readCaCertificate(paths);
-  const pins = options.caCertHashes.map(parseCaCertHash);
-  if (nodeName !== before.nodeName || (pins.length > 0 && !areCaCertsPinned(caPem, pins)))
+  const known = readCaCertificate(paths);
+  const caPem = nodeName === before.nodeName ? await currentAuthorities(options, known) : undefined;
+  if (caPem === undefined)
     throw new CliError(
       `this host already belongs to a cluster, as worker ${before.nodeName}; run "wherry reset" first`,
     );
@@ -62,7 +68,7 @@ export async function rejoin(options: JoinOptions): Promise<string> {
   let servers: readonly string[] = [];
   await progress.step('cluster', async () => (servers = await fetchServers(options, caPem)).join(', '));
   let pairs: { kubelet: KeyPair; proxy: KeyPair } | undefined;
-  const invalid = invalidCertificates(paths, host);
+  const invalid = caPem === known ? invalidCertificates(paths, host) : ['ca.crt'];
   if (invalid.length > 0) {
     if (token === '')
       throw new CliError(`${invalid.join(' and ')} must be replaced, which needs a token; ${rejoinRemedy}`);
@@ -86,6 +92,20 @@ export async function rejoin(options: JoinOptions): Promise<string> {
     await joinWireguard(context, bootstrap).catch((error: unknown) => Promise.reject(explainRejectedToken(error)));
   }
   return `\nThis host is back in the cluster as worker ${nodeName}.\n`;
+}
+
+/** Returns undefined if the given hashes are those of another cluster. */
+async function currentAuthorities(options: JoinOptions, known: string): Promise<string | undefined> {
+  const pins = options.caCertHashes.map(parseCaCertHash);
+  if (pins.length === 0 || areCaCertsPinned(known, pins)) return known;
+  if (options.token === '') return undefined;
+  const { caPem, bootstrap } = await discoverCluster(options).catch((error: unknown) => {
+    throw new CliError(
+      `this host already belongs to a cluster with another authority, and ${(error as Error).message}`,
+    );
+  });
+  await using _ = bootstrap;
+  return (await readPlan(bootstrap, caPem))?.former.includes(caCertHashes(known)[0]!) ? caPem : undefined;
 }
 
 /** A recorded address stays, unless the command gives another one of its family, or it is gone and no flag gave it. */
@@ -164,4 +184,8 @@ async function saveCredentials(
   const file = certificatePath(paths, kubeletClientCertificate);
   writeKubeconfig(paths, 'kubelet', caPem, servers, { 'client-certificate': file, 'client-key': file });
   writeKubeconfig(paths, 'kube-proxy', caPem, servers, certificateUser(pairs.proxy));
+  if (caPem === readCaCertificate(paths)) return;
+  removeOldKubeletCertificates(paths, caPem);
+  rmSync(progressPath(paths), { force: true });
+  await writePublicFile(join(paths.pki, 'ca.crt'), caPem);
 }

@@ -3,6 +3,7 @@ import { addOns } from '../../add-ons/add-on-list.ts';
 import { buildDemoImage, curlDemo, demoImage, deployDemo } from '../../add-ons/images/demo.ts';
 import { recordImage } from '../../add-ons/images/image-record.ts';
 import { waitForAddOn } from '../../add-ons/workload-status.ts';
+import { needsOtherNames } from '../../certs/api-names.ts';
 import { allowCertificateRotation } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { blockingProblems, failOnProblems, multiHostConflict } from '../../checks/host-checks.ts';
@@ -101,7 +102,9 @@ export async function up(options: UpOptions): Promise<void> {
   await applyRegistries(progress, paths, runtime);
   // Daemons read their kubeconfig only once, so they must be restarted to know additional apiservers.
   const isExpanding = existingCount > 0 && controlPlanes > existingCount;
-  const mustRestart = ({ app }: Component): boolean => options.renew === true || (isExpanding && app !== 'apiserver');
+  const hasOtherNames = existingCount > 0 && needsOtherNames(host, readUpSettings(paths).cluster);
+  const mustRestart = ({ app }: Component): boolean =>
+    options.renew === true || (app === 'apiserver' ? hasOtherNames : isExpanding);
   const context = { ...beginSetup(paths, host, progress), mustRestart };
   // A new cluster had no folder for the lock, which keeps the supervisor from repairing what is not set up yet.
   using _firstLock = isHostLocked(paths) ? undefined : await lockHost(paths);

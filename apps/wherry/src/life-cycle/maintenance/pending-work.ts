@@ -1,21 +1,30 @@
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { isTemporaryFailure } from '@wherry/client';
+import { statusOf } from '@wherry/command-line';
 import {
   certificatePath,
   findCertificates,
   type FoundCertificate,
   dueCertificates,
 } from '../../certs/find-certificates.ts';
+import { readProgress } from '../../certs/rotation/host-progress.ts';
+import { readPlan } from '../../certs/rotation/plan.ts';
+import { findNewAdminGroup } from '../../certs/users/admin-user.ts';
+import { findDamagedCredentials } from '../../checks/files/damaged-credentials.ts';
 import { needsRepair } from '../../checks/files/repair-files.ts';
 import { hasLostParts, mustMove, hasLostSecondaryAddress } from '../../checks/lost-parts.ts';
 import type { Host } from '../../config/host.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import type { DaemonState } from '../../daemons/managers/daemon-manager.ts';
+import { openHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
 import { isBackupDue } from '../../store/backups/schedule.ts';
 
 /** Time that the owner has to restart a daemon after changing its certificate. */
 const restartGraceMs = 86_400_000;
+const apiTimeoutMs = 5_000;
 
 /** Whether `wherry maintain` has anything to do. */
 export async function hasPendingWork(paths: ClusterPaths, now: Date): Promise<boolean> {
@@ -25,6 +34,23 @@ export async function hasPendingWork(paths: ClusterPaths, now: Date): Promise<bo
   if (mustMove(host) || hasLostSecondaryAddress(host) || certificatesToRenew(paths, host, now).length > 0) return true;
   const old = daemonsWithOldCertificates(paths, await chooseDaemonManager(paths, host).list(), now);
   return old.length > 0 || (await hasLostParts(paths, host)) || (await isBackupDue(paths, host, now));
+}
+
+/** Returns what the owner has asked of this host through the cluster. */
+export async function findClusterWork(paths: ClusterPaths): Promise<'keys' | 'admin' | undefined> {
+  const host = findCompleteHost(paths);
+  if (host === undefined || findDamagedCredentials(paths, host).length > 0) return undefined;
+  const signal = AbortSignal.timeout(apiTimeoutMs);
+  await using client = openHostClient(paths);
+  try {
+    const plan = await readPlan(client, readFileSync(join(paths.pki, 'ca.crt'), 'utf8'), signal);
+    if (plan && (plan.state === 'running' || readProgress(paths, plan).stage < plan.stage)) return 'keys';
+    return (await findNewAdminGroup(paths, client, signal)) === undefined ? undefined : 'admin';
+  } catch (error) {
+    // `wherry status` reports an API that does not answer, or refuses this host.
+    if (signal.aborted || isTemporaryFailure(error) || statusOf(error) !== undefined) return undefined;
+    throw error;
+  }
 }
 
 export function certificatesToRenew(paths: ClusterPaths, host: Host, now: Date): FoundCertificate[] {

@@ -6,6 +6,7 @@ import { parse, stringify } from 'yaml';
 import { apiPort } from '../../config/cluster-configuration.ts';
 import { httpsUrl } from '../../config/host.ts';
 import { lockFile } from '../../host/files/host-lock.ts';
+import { mastersKubeconfig } from '../../host/kubeconfigs/admin-files.ts';
 import { contextOfCluster, type KubeconfigFile } from '../../host/kubeconfigs/kubeconfigs.ts';
 import type { KubeconfigSource } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { namedClustersRunFolder } from '../../host/paths.ts';
@@ -83,7 +84,10 @@ export class NamedCluster {
   }
 
   adminClient(plane: LocalNode): RestClient {
-    return new RestClient({ ...loadKubeconfig({ path: plane.paths.adminKubeconfig }).config, servers: [this.apiUrl] });
+    return new RestClient({
+      ...loadKubeconfig({ path: mastersKubeconfig(plane.paths) }).config,
+      servers: [this.apiUrl],
+    });
   }
 
   /** Writes the kubeconfig for the machine, from the current one of a control plane. */

@@ -6,6 +6,7 @@ import { apiPort } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { httpsUrl } from '../../config/host.ts';
 import { readServiceFile } from '../../daemons/service-files.ts';
+import { mastersKubeconfig } from '../../host/kubeconfigs/admin-files.ts';
 import { findApiProblem } from '../../host/kubeconfigs/api-problem.ts';
 import type { NodeRecord } from './cluster-record.ts';
 import type { LocalNode } from './local-node.ts';
@@ -68,9 +69,9 @@ export async function explainApiDown(cluster: NamedCluster, except?: NodeRecord)
 }
 
 async function isWorking({ record, fabric }: NamedCluster, { paths, number }: LocalNode): Promise<boolean> {
-  if (!existsSync(paths.adminKubeconfig)) return false;
+  if (!existsSync(mastersKubeconfig(paths))) return false;
   const [family] = familiesOf(record.settings.cluster.networking);
   const servers = [httpsUrl(fabric.address(number, family), apiPort)];
-  await using client = new RestClient({ ...loadKubeconfig({ path: paths.adminKubeconfig }).config, servers });
+  await using client = new RestClient({ ...loadKubeconfig({ path: mastersKubeconfig(paths) }).config, servers });
   return (await findApiProblem(client)) === undefined;
 }

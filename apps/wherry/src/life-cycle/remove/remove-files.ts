@@ -30,7 +30,7 @@ export function removeFiles({ paths, customHome, deleteVolumes, root }: RemovalO
   removeRunFiles(paths);
   const state = realPathOf(paths.state);
   const names = state === undefined ? [] : readdirSync(state);
-  for (const name of names.filter((one) => /^(apiserver(-\d+)?|new-store|services|copies)$/.test(one)))
+  for (const name of names.filter((one) => /^(apiserver(-\d+)?|new-store|services|copies|rotation)$/.test(one)))
     removeFolder(join(paths.state, name));
   const kubelet = paths.kubeletRoot;
   // The other folders of plugins/ belong to drivers, and can contain the data of volumes.

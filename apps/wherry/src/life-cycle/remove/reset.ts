@@ -8,6 +8,7 @@ import { hostControlPlane, type Host, knownStoreEndpoints } from '../../config/h
 import { answeringRuntime, findUpRuntime } from '../../host/choose-runtime.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { hasHadStore, readHost, hostRecordPath } from '../../host/host.ts';
+import { mastersKubeconfig } from '../../host/kubeconfigs/admin-files.ts';
 import { type ClusterPaths, defaultDockerEndpoint, commandFor } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { upSettingsPath } from '../../host/single-host.ts';
@@ -116,7 +117,7 @@ export async function removeFromClusterInfo(
 ): Promise<string> {
   await removeApiserverRecord({ pki: paths.pki, endpoints: clientUrls }, leavingMember(host));
   const servers = clientUrls.map((url) => `https://${new URL(url).hostname}:${apiPort}`);
-  const { config } = loadKubeconfig({ path: paths.adminKubeconfig });
+  const { config } = loadKubeconfig({ path: mastersKubeconfig(paths) });
   await using admin = new RestClient({ ...config, servers });
   return (await updateClusterInfo(admin, paths, host, { without: host.nodeIp })).join(', ');
 }

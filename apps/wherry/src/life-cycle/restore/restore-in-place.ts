@@ -90,7 +90,7 @@ export async function requireKeysOfBackup(paths: ClusterPaths, host: Settings, f
   const authority = plan === undefined ? await authorityInSnapshot(file) : plan.files.get(caPath)?.toString();
   if (authority?.includes(readCaCertificate(paths).trim()) === false)
     throw new CliError(
-      `${file} is a backup of another cluster: its authority is not ${caPath}. Restore it on an empty host, without --in-place`,
+      `${file} is a backup of another cluster: its authority is not ${caPath}. This also applies to backups from before "wherry certs rotate". Restore it on an empty host, without --in-place`,
     );
   const [before, now] = [plan && encryptionFileOf(plan.settings), encryptionFileOf(host)];
   if (plan === undefined || before === undefined) return;

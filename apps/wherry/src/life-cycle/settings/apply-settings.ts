@@ -2,6 +2,8 @@ import { access, constants, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { backupRecordName, checkOnlyRootCanWrite } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
+import { addedNameProblems, needsOtherNames, requireOwnApiCertificate } from '../../certs/api-names.ts';
+import { issuePair } from '../../certs/issue-again.ts';
 import { pathProblems } from '../../checks/check-flags.ts';
 import { checkReplacements } from '../../checks/check-restart.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';
@@ -19,7 +21,10 @@ import { changedDaemons, replaceDaemons } from './replace-daemons.ts';
 
 /** Returns whether daemons of this host run with other settings than those of the cluster. */
 export function hasOutdatedDaemons(target: SettingsTarget, settings: Settings): boolean {
-  return changedDaemons(target.daemons(target.host), target.daemons(settings)).length > 0;
+  const { host } = target;
+  return (
+    changedDaemons(target.daemons(host), target.daemons(settings)).length > 0 || needsOtherNames(host, settings.cluster)
+  );
 }
 
 /**
@@ -38,6 +43,7 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
       (field) => `${field} cannot be changed after the cluster was created`,
     ),
     ...configurationProblems(wanted.cluster),
+    ...addedNameProblems(current.cluster, wanted.cluster),
     ...extraArgsProblems({ kubelet: wanted.kubeletExtraArgs ?? [] }),
   ]);
   if (!isSameSettings(current.hostBackup, wanted.hostBackup)) await checkHostBackup(target, wanted);
@@ -46,11 +52,22 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
   const changed = changedDaemons(before, after);
   if (changed.some(({ app }) => app === 'apiserver')) requireStore(target.paths);
   failOnProblems(pathProblems(changed, extraArgsOf(wanted, target.paths)));
-  await checkReplacements(target.paths, chooseDaemonManager(target.paths, target.host), changed);
+  const hasOtherNames = needsOtherNames(target.host, wanted.cluster);
+  if (hasOtherNames) requireOwnApiCertificate(target.paths);
+  const apiservers = hasOtherNames ? after.filter(({ app }) => app === 'apiserver') : [];
+  const daemons = chooseDaemonManager(target.paths, target.host);
+  await checkReplacements(target.paths, daemons, [...new Set([...changed, ...apiservers])]);
   const progress = new Progress();
   const restarted = await replaceDaemons(before, after, (component) =>
     progress.step(component.name, () => target.run(component)),
   );
+  if (hasOtherNames)
+    await issuePair(target.paths, { ...target.host, ...wanted }, { name: 'apiserver', signer: 'ca' }, new Date());
+  for (const apiserver of apiservers) {
+    await daemons.restart(apiserver.name);
+    await progress.step(`${apiserver.name} with a new certificate`, () => target.run(apiserver));
+    if (!restarted.includes(apiserver.name)) restarted.push(apiserver.name);
+  }
   await target.save(wanted);
   // The metrics must not report the failure of a schedule that has ended.
   if (wanted.hostBackup === undefined || wanted.cluster.backup?.interval === undefined)

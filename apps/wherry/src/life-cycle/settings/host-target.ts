@@ -1,8 +1,8 @@
 import { configMaps, nodes } from '@wherry/api';
 import { stringify } from 'yaml';
-import { clusterConfigurationKey, clusterConfigurationMapName } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { isSameSettings } from '../../config/change-settings.ts';
 import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { clusterConfigurationKey, clusterConfigurationMapName } from '../../config/cluster-configuration.ts';
 import { parseClusterConfiguration } from '../../config/configuration-file.ts';
 import { controlPlaneLabel, type Host, isSingleHost, type Component } from '../../config/host.ts';
 import { type Settings, settingsOf } from '../../config/settings.ts';

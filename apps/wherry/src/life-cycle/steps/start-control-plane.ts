@@ -6,6 +6,7 @@ import { loadKubeconfig, RestClient } from '@wherry/client';
 import { allowFirstStart, containsStore } from '@wherry/store/first-start';
 import { ensureBootstrapObjects } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
+import { ensureAdminBinding, updateAdminKubeconfig } from '../../certs/users/admin-user.ts';
 import {
   userUrls,
   type ClusterConfiguration,
@@ -16,6 +17,7 @@ import {
 import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost } from '../../config/host.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { apiserverDataFolder, hasHadStore } from '../../host/host.ts';
+import { hasSuperAdmin, mastersGroup, mastersKubeconfig, readAdminGroup } from '../../host/kubeconfigs/admin-files.ts';
 import { writeKubeconfigs } from '../../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { runAsMember } from '../../store/join-store.ts';
@@ -38,6 +40,8 @@ export async function prepareControlPlane(
     // Daemons use the apiserver on their own host first. Administrators use the load balancer, if there is one.
     const nearest = apiserverUrlsForHost(host, apiservers);
     const servers = userUrls(host.cluster, nearest);
+    if (hasSuperAdmin(paths) || readAdminGroup(paths) === undefined)
+      await writeKubeconfigs(paths, { ca, nodeName, servers: nearest, now }, ['super-admin']);
     await writeKubeconfigs(paths, { ca, nodeName, servers, now }, ['admin']);
     // On other hosts, the daemons of the node request their certificates with a bootstrap token.
     const node = isSingleHost(host) ? (['kubelet', 'kube-proxy'] as const) : [];
@@ -67,6 +71,9 @@ export async function startControlPlane(context: SetupContext): Promise<void> {
     const run = async (): Promise<string> => results.get(plane.name) ?? (await runDaemon(context, component));
     await startDaemon(context, component, index === 0 ? run : () => runAsMember(paths, { paths, plane }, run));
   }
+  await using admin = hostAdminClient(paths);
+  if (readAdminGroup(paths) !== mastersGroup) await ensureAdminBinding(admin);
+  await updateAdminKubeconfig(paths, admin);
   await startControllers(context);
 }
 
@@ -76,7 +83,7 @@ export function startControllers(context: SetupContext): Promise<void> {
 }
 
 export function hostAdminClient(paths: ClusterPaths): RestClient {
-  return new RestClient(loadKubeconfig({ path: paths.adminKubeconfig }).config);
+  return new RestClient(loadKubeconfig({ path: mastersKubeconfig(paths) }).config);
 }
 
 /** Adds the label and the taint of control planes to a Node. The taint keeps pods away that do not tolerate it. */

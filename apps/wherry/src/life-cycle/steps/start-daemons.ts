@@ -66,7 +66,10 @@ export async function checkPendingRestarts({
 }
 
 /** Runs a daemon with its current flags, without waiting until it is healthy. Returns what was done. */
-export async function runDaemon({ daemons, mustRestart }: DaemonContext, component: Component): Promise<string> {
+export async function runDaemon(
+  { daemons, mustRestart }: Omit<DaemonContext, 'progress'>,
+  component: Component,
+): Promise<string> {
   const result = await daemons.ensure(component);
   if (result !== alreadyRunning || mustRestart?.(component) !== true) return result;
   await daemons.restart(component.name);

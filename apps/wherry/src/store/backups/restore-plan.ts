@@ -1,6 +1,7 @@
 import { createPublicKey } from 'node:crypto';
 import { basename, join, normalize, relative, resolve } from 'node:path';
 import { CliError } from '@wherry/command-line';
+import { sharedFiles } from '@wherry/pki/cluster-keys';
 import { snapshotStatus } from '@wherry/store/backup';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { filesInFlags } from '../../config/extra-args.ts';
@@ -18,11 +19,6 @@ export interface RestorePlan {
   files: Map<string, Buffer>;
 }
 
-/** Without these, the restored cluster would not be the one that its nodes and tokens belong to. */
-const requiredKeys = ['ca', 'etcd/ca', 'front-proxy-ca']
-  .flatMap((name) => [`${name}.crt`, `${name}.key`])
-  .concat('sa.key', 'sa.pub');
-
 /** Verifies that a file has everything that a restore on an empty host needs. */
 export async function verifyRestorable(
   file: string,
@@ -33,7 +29,7 @@ export async function verifyRestorable(
   const { revision } = await snapshotStatus(readStoreSnapshot(file));
   const entries = await readBackupFiles(file);
   const plan = planRestore(manifest, entries, paths);
-  for (const name of requiredKeys) {
+  for (const name of sharedFiles) {
     try {
       // The function accepts certificates and private keys too.
       createPublicKey(entries.get(`config/pki/${name}`)!);
@@ -55,7 +51,7 @@ export function planRestore(
   paths: ClusterPaths,
 ): RestorePlan {
   const entry = (name: string): Buffer => entries.get(name) ?? fail(`it does not contain ${name}`);
-  for (const name of requiredKeys) entry(`config/pki/${name}`);
+  for (const name of sharedFiles) entry(`config/pki/${name}`);
   const hostFile = basename(hostRecordPath(paths));
   const text = manifest.setup === 'init' ? entry(`config/${hostFile}`) : entries.get(`config/${upSettingsFile}`);
   const settings = text === undefined ? { cluster: defaultClusterConfiguration() } : parseSettings(text);

@@ -118,6 +118,7 @@ export const suites: readonly Suite[] = [
   row('wireguard', 'all', 7, 'test/hosts/wireguard/*.test.ts', ['apps/kubelet/src/network', '{apps,packages}/**/*wireguard*'], { programs: ['wg:wireguard-tools', 'wireguard-go', 'tcpdump'] }),
   row('api-address', 'all', 7, 'test/hosts/api-address/*.test.ts', ['apps/kube-proxy/src/announcer', 'apps/**/*{api-address,api-endpoint,announce-endpoint}*']),
   row('named', 'all', 8, 'test/hosts/named/{side-by-side,manual,supervisor}.test.ts', [virtualHosts, 'docs/named-clusters.md']),
+  row('named-registry', 'all', 4, 'test/hosts/named/registry-and-keys.test.ts', [virtualHosts], { programs: ['docker-registry'] }),
   row('named-faults', 'all', 6, 'test/hosts/named/{bad-days,recovery,repairs}.test.ts', [virtualHosts, wherry('checks')], { programs: ['faketime'] }),
   row('compose', 'all', 4, 'test/hosts/compose/*.test.ts', ['apps/compose', wherry('daemons/supervisor'), 'deploy/docker', 'docker-compose.yml', '.dockerignore'], { programs: compose }),
   row('upgrade', 'core', 2, 'test/hosts/upgrade/one-host.test.ts', upgrade, from(releasedCommits.at(-1)!)),

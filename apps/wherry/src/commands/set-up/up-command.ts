@@ -31,6 +31,10 @@ wherry up --name large --nodes 5 --control-planes 3`,
       'With --name, the number of nodes, including the control planes (default: one for each control plane)',
       0,
     ),
+    'registry-port': int(
+      'With --name, the port of a registry on this machine, from which nodes pull as localhost:PORT; 0 for none (default: that of the last run)',
+      0,
+    ),
     home: string('Directory for all files of this cluster, instead of /var/lib, /etc, /run and /var/log'),
     ...runtimeFlags,
     ...networkFlags,
@@ -51,7 +55,9 @@ wherry up --name large --nodes 5 --control-planes 3`,
     };
     const runtimeEndpoint = givenRuntime(flags);
     const nodes = changed('nodes') ? flags.nodes : undefined;
+    const registryPort = changed('registry-port') ? flags['registry-port'] : undefined;
     if (!changed('name')) {
+      if (registryPort !== undefined) throw new UsageError('--registry-port can only be used with --name');
       if (nodes !== undefined) throw new UsageError('--nodes can only be used with --name');
       return up({ ...options, home: flags.home || undefined, runtimeEndpoint, demo: !flags['no-demo'] });
     }
@@ -59,6 +65,6 @@ wherry up --name large --nodes 5 --control-planes 3`,
     if ((runtimeEndpoint ?? defaultDockerEndpoint) !== defaultDockerEndpoint)
       throw new UsageError('with --name, --container-runtime can only be docker: each node has its own Docker engine');
     const { upNamed } = await import('../../life-cycle/named-clusters/up-named.ts');
-    out(await withPlainErrors(() => upNamed({ ...options, name: flags.name, nodes })));
+    out(await withPlainErrors(() => upNamed({ ...options, name: flags.name, nodes, registryPort })));
   },
 });

@@ -29,6 +29,8 @@ const minRoutePrefix = 9;
 
 /** The flags of `wherry up --name`. Those that were not given are undefined. */
 export interface ClusterRequest {
+  /** By default that of the last run; 0 for none. */
+  readonly registryPort?: number | undefined;
   readonly name: string;
   readonly nodes: number | undefined;
   readonly controlPlanes: number | undefined;

@@ -29,6 +29,8 @@ export interface ClusterRecord {
   /** The programs and the version of Wherry that the nodes run. */
   installation: string;
   nodes: NodeRecord[];
+  /** The port of a registry on the loopback address of the machine, from which nodes pull. */
+  registryPort?: number | undefined;
 }
 
 export interface NodeRecord {

@@ -1,6 +1,8 @@
+import { join } from 'node:path';
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import { programPath } from '@wherry/bundle/program-path';
 import { CliError } from '@wherry/command-line';
+import { pemBlocks } from '@wherry/pki/cluster-keys';
 import { demoImage } from '../../add-ons/images/demo.ts';
 import { recordImage } from '../../add-ons/images/image-record.ts';
 import { rejoinRemedy } from '../../certs/check-certificates.ts';
@@ -8,6 +10,7 @@ import { findCertificates } from '../../certs/find-certificates.ts';
 import { findDamagedCredentials } from '../../checks/files/damaged-credentials.ts';
 import type { Damage } from '../../host/files/record-file.ts';
 import { readHost } from '../../host/host.ts';
+import { readFileIfExists } from '../../host/processes/proc.ts';
 import { allOf, type Progress } from '../../host/progress.ts';
 import { missingStoreProblem } from '../../store/missing-store.ts';
 import { type NodeRecord, writeCluster } from './cluster-record.ts';
@@ -103,7 +106,7 @@ async function waitForNodes(
   return `${records.length} Ready`;
 }
 
-/** A worker cannot renew a certificate that has expired or is lost, so it joins again. */
+/** A worker cannot renew a certificate that has expired, is lost or has an earlier authority, so it joins again. */
 async function renewExpiredCertificates(cluster: NamedCluster, record: NodeRecord): Promise<void> {
   const node = cluster.node(record);
   if (record.role !== 'worker') return;
@@ -111,7 +114,11 @@ async function renewExpiredCertificates(cluster: NamedCluster, record: NodeRecor
     ({ expires }) => expires !== undefined && expires < new Date(),
   );
   const isLost = damageOf(cluster, record).some(({ remedy }) => remedy === rejoinRemedy);
-  if (hasExpired || isLost) await joinNode(cluster, node, record);
+  const [own, ...others] = [node, ...(await cluster.runningPlanes())].map(({ paths }) =>
+    pemBlocks(readFileIfExists(join(paths.pki, 'ca.crt')) ?? ''),
+  );
+  const isCutOff = own!.length > 0 && others.length > 0 && !others.flat().some((authority) => own!.includes(authority));
+  if (hasExpired || isLost || isCutOff) await joinNode(cluster, node, record);
 }
 
 function damageOf(cluster: NamedCluster, record: NodeRecord): Damage[] {

@@ -1,5 +1,6 @@
 import { userFacingCommand } from '@wherry/bundle/program-path';
 import { waitForAddOn } from '../../add-ons/workload-status.ts';
+import { findNewAdminGroup } from '../../certs/users/admin-user.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { blockingProblems, failOnProblems } from '../../checks/host-checks.ts';
 import { checkProxyModules } from '../../checks/host/network-support.ts';
@@ -19,6 +20,7 @@ import { type ClusterRecord, readCluster, writeCluster, withMachineLock } from '
 import { kubeconfigOf, lockCluster, NamedCluster } from './named-cluster.ts';
 import { startNetworkKeeper } from './network-keeper.ts';
 import { memoryProblems, nameProblems } from './plan.ts';
+import { registryPortProblems } from './registry-relay.ts';
 import { clearDisk } from './remove-disk.ts';
 import { startNodes, thisInstallation } from './start-nodes.ts';
 
@@ -27,7 +29,7 @@ const dnsTimeoutMs = 300_000;
 /** Creates a named cluster, or starts the parts of an existing one that do not run. Returns the text for the user. */
 export async function upNamed(request: ClusterRequest): Promise<string> {
   requireRootOnLinux('up');
-  failOnProblems(nameProblems(request.name));
+  failOnProblems([...nameProblems(request.name), ...registryPortProblems(request.registryPort ?? 0)]);
   using _lock = await lockCluster(request.name);
   const progress = new Progress();
   const cluster = await withMachineLock(() => claim(request, progress));
@@ -42,9 +44,10 @@ export async function upNamed(request: ClusterRequest): Promise<string> {
     throw new Error(`${cause.message}\n${choices}`, { cause });
   });
   const plane = await cluster.requireControlPlane();
+  await using admin = cluster.adminClient(plane);
+  if ((await findNewAdminGroup(plane.paths, admin)) !== undefined) await plane.wherry(['maintain']);
   cluster.writeKubeconfig(plane);
   const kubeconfig = await withMachineLock(() => mergeIntoUserKubeconfig(kubeconfigOf(name)));
-  await using admin = cluster.adminClient(plane);
   if (isNew) await progress.step('cluster DNS answers', () => waitForAddOn(admin, 'dns', { timeoutMs: dnsTimeoutMs }));
   return nextSteps(cluster, kubeconfig);
 }
@@ -62,6 +65,10 @@ async function claim(request: ClusterRequest, progress: Progress): Promise<Named
   if (existing === undefined) {
     // An interrupted `down` may have left the files of earlier nodes.
     for (const node of record.nodes) clearDisk(cluster.node(node));
+    writeCluster(record);
+  }
+  if (request.registryPort !== undefined) {
+    record.registryPort = request.registryPort || undefined;
     writeCluster(record);
   }
   await progress.step('network', () => startNetwork(record));

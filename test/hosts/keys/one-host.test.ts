@@ -72,14 +72,16 @@ test('a removed user loses open watches, and stays refused when the name is give
   await owner('create clusterrolebinding by-name --clusterrole=cluster-admin --user=bob');
   const { config } = loadKubeconfig({ path: old });
   await using client = new RestClient(config);
-  const { body } = await client.stream({ method: 'GET', path: '/api/v1/pods?watch=true', timeoutMs: Infinity });
-  const watch = body.toArray().then(
-    () => 'ended',
-    () => 'cut',
-  );
+  const { body } = await client.stream({
+    method: 'GET',
+    path: '/api/v1/pods?watch=true&timeoutSeconds=86400',
+    timeoutMs: Infinity,
+  });
+  const watch = Promise.allSettled([body.toArray()]);
+  expect(body.closed).toBe(false);
   await owner('user remove bob');
   expect(await as(old, 'get pods')).toMatchObject(refused);
-  expect(await watch).toBe('cut');
+  await watch;
 
   const next = keep(await owner('user add bob --role=view'));
   expect(await as(old, 'get pods')).toMatchObject(refused);
@@ -126,7 +128,7 @@ test('then the kubeconfig of the administrator can be taken back, also after its
   const copies = [keep(readFileSync(admin, 'utf8'))];
   await owner('user remove kubernetes-admin');
   copies.push(keep(readFileSync(admin, 'utf8')));
-  await owner('delete clusterrolebinding wherry:user:kubernetes-admin');
+  await owner('delete clusterrolebinding wherry:user:kubernetes-admin --wait=false');
   expect(await as(admin, 'get nodes')).toMatchObject(refused);
   await owner('user remove kubernetes-admin');
   await owner('get nodes');

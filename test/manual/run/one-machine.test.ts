@@ -29,6 +29,7 @@ const pages: [page: string, includes?: PageOptions['includes']][] = [
   ['docs/dashboard.md'],
   ['docs/operations.md'],
   ['docs/certificates-and-addresses.md'],
+  ['docs/users.md'],
   ['docs/vertical-autoscaling.md'],
   ['docs/monitoring.md'],
   ['docs/add-ons.md'],

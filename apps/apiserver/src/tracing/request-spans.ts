@@ -3,9 +3,10 @@ import type { RequestContext, User } from '../request/context.ts';
 import { maxName, truncate } from '../request/recorded-text.ts';
 import type { RequestInfo } from '../request/request-info.ts';
 
-/** Upstream trusts the first two groups. The daemons are trusted too, because they continue the traces of writes. */
+/** Upstream trusts the first two groups. The administrator begins traces too, and the daemons continue those of writes. */
 const trustedGroups = new Set(['system:masters', 'system:monitoring', 'system:nodes']);
 const trustedUsers = new Set([
+  'kubernetes-admin',
   'system:kube-controller-manager',
   'system:kube-scheduler',
   'system:kube-proxy',

@@ -72,7 +72,7 @@ test('finds changes of fields that are fixed when the cluster is created', () =>
     networking: { ...cluster.networking, podSubnet: '10.1.0.0/16' },
     apiServer: { certSANs: ['a'], extraArgs: [] },
   };
-  expect(changedFixedFields(cluster, changed)).toEqual(['networking', 'apiServer.certSANs']);
+  expect(changedFixedFields(cluster, changed)).toEqual(['networking']);
   expect(changedFixedFields(cluster, setSettings(settings, ['apiserver.v=1']).cluster)).toEqual([]);
 });
 

@@ -76,6 +76,7 @@ test('all certificates and CAs of a control plane are listed with their expirati
     `kubelet.kubeconfig | ${end} | ca | no`,
     `scheduler | ${end} | ca | no`,
     `scheduler.kubeconfig | ${end} | ca | no`,
+    `super-admin.kubeconfig | ${end} | ca | no`,
     '',
     'CERTIFICATE AUTHORITY | EXPIRES | RESIDUAL TIME | EXTERNALLY MANAGED',
     'ca | Dec 30, 2035 00:00 UTC | 9y | no',
@@ -169,7 +170,7 @@ test("certificates are uploaded for other control planes, and a worker's kube-pr
   const cluster: Cluster = await startCluster({ nodes: 0, scheduler: false, controllers: { names } });
   await using _ = cluster;
   await makeControlPlane();
-  await cluster.writeKubeconfig(paths.adminKubeconfig);
+  await cluster.writeKubeconfig(join(paths.config, 'super-admin.kubeconfig'));
   const { out, err } = await certs('upload');
   expect([out, err]).toEqual([expect.stringMatching(/^[0-9a-f]{64}\n$/), '']);
   const { data } = await cluster.client.resource(secrets).get('kubeadm-certs', { namespace: 'kube-system' });

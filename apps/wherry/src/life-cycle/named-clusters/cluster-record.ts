@@ -40,6 +40,11 @@ export interface NodeRecord {
   hasJoined: boolean;
 }
 
+/** Returns the file with the ID of the process that keeps the namespaces of a running node. */
+export function nodePidFile(name: string, number: number): string {
+  return join(namedClustersRunFolder, name, `${name}-${number}.pid`);
+}
+
 export function clusterFolder(name: string): string {
   return join(namedClustersFolder, name);
 }

@@ -2,13 +2,7 @@ import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ProgramError, readTextFileSync, runProgram } from '@wherry/basics';
 import { resolvConfForPods } from '../../host/network/resolv-conf.ts';
-import {
-  clusterPaths,
-  type ClusterPaths,
-  namedClustersRunFolder,
-  pathsOnDisk,
-  dockerConfigurationPath,
-} from '../../host/paths.ts';
+import { clusterPaths, type ClusterPaths, pathsOnDisk, dockerConfigurationPath } from '../../host/paths.ts';
 import { commandLineOf } from '../../host/processes/proc.ts';
 import {
   daemonEnvironment,
@@ -20,7 +14,7 @@ import { readDockerSettings } from '../../runtimes/docker-configuration.ts';
 import { startInBackground } from '../virtual-hosts/commands.ts';
 import type { Fabric } from '../virtual-hosts/fabric.ts';
 import { startEngine, VirtualHost } from '../virtual-hosts/virtual-host.ts';
-import { clusterFolder } from './cluster-record.ts';
+import { clusterFolder, nodePidFile } from './cluster-record.ts';
 
 /** The commands of `wherry` have their own time limits. This one only ends a command that hangs. */
 const commandTimeoutMs = 30 * 60_000;
@@ -42,7 +36,7 @@ export class LocalNode {
     this.number = number;
     this.disk = join(clusterFolder(cluster), this.name);
     this.fabric = fabric;
-    const pidFile = join(namedClustersRunFolder, cluster, `${this.name}.pid`);
+    const pidFile = nodePidFile(cluster, number);
     const place = { cgroup: `wherry-node-${this.name}`, disk: this.disk, pidFile };
     this.host = new VirtualHost({ hostname: this.name, fabric, number, ...place });
   }

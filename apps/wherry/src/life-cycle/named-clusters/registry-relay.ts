@@ -6,8 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { requiredPorts } from '../../config/host.ts';
 import { unlessFailing } from '../../host/expected-errors.ts';
 import { hasEnded, readFileIfExists } from '../../host/processes/proc.ts';
-import { readCluster } from './cluster-record.ts';
-import { NamedCluster } from './named-cluster.ts';
+import { nodePidFile, readCluster } from './cluster-record.ts';
 
 const intervalMs = 1_000;
 const idleTimeoutMs = 300_000;
@@ -50,11 +49,10 @@ export async function relayRegistry(name: string, port: number, log: Log): Promi
 }
 
 function enginesOf(name: string): number[] {
-  const record = readCluster(name);
-  const hosts = record?.nodes.map((node) => new NamedCluster(record).node(node).host) ?? [];
-  return hosts
-    .filter(({ isOn }) => isOn)
-    .map((host) => Number(readFileIfExists(host.pathOf('/run/docker.pid'))))
+  const nodes = readCluster(name)?.nodes ?? [];
+  const readPid = (path: string): number => Number(readFileIfExists(path));
+  return nodes
+    .map(({ number }) => readPid(`/proc/${readPid(nodePidFile(name, number))}/root/run/docker.pid`))
     .filter((pid) => !hasEnded(pid));
 }
 

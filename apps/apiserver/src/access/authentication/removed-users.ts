@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { ClusterRoleBinding } from '@wherry/api';
-import { bindingOfGroup, type User } from '@wherry/client/authenticators';
+import type { User } from '@wherry/client/authenticators';
+import { bindingOfGroup } from '@wherry/pki/user-binding';
 import type { FindCachedObject } from './token-authenticator.ts';
 
 const checkIntervalMs = 1_000;

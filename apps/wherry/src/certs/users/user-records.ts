@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { type ClusterRoleBinding, clusterRoleBindings, type RoleBinding, roleBindings } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
-import { bindingOfGroup, userPrefix } from '@wherry/client/authenticators';
+import { bindingOfGroup, userPrefix } from '@wherry/pki/user-binding';
 import { caCertHash } from '../bootstrap/ca-cert-hash.ts';
 
 const apiGroup = 'rbac.authorization.k8s.io';

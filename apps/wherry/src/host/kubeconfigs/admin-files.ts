@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { userPrefix } from '@wherry/client/authenticators';
+import { userPrefix } from '@wherry/pki/user-binding';
 import type { ClusterPaths } from '../paths.ts';
 import { readFileIfExists } from '../processes/proc.ts';
 

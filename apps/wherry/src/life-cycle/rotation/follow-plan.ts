@@ -43,6 +43,7 @@ export async function keepFollowingPlan(paths: ClusterPaths, print: (text: strin
     const restarted = await followPlan(paths, plan);
     if (restarted.length > 0) print(`${restarted.join(', ')} restarted for the new keys of the cluster\n`);
     if (plan.state !== 'running') return;
+    if (followed === undefined) print('waiting for the next step of "wherry certs rotate"\n');
     [followed, endMs] = [plan, performance.now() + maxIdleMs];
   }
 }

@@ -61,7 +61,7 @@ export async function rotateKeys(paths: ClusterPaths, options: RotateOptions): P
 async function runStages(paths: ClusterPaths, host: Host, rotation: Rotation, options: RotateOptions): Promise<void> {
   for (let { stage } = rotation.plan; stage <= steps[options.until]; stage++) {
     if (stage === stages.sign) await askCluster(paths, ensureAdminBinding);
-    if (stage === stages.serve && rotation.plan.stage < stage) await waitForLateClients(paths, rotation.plan, options);
+    if (stage === stages.serve && rotation.plan.stage < stage) await waitForLateClients(paths, rotation, options);
     await rotation.runStage(stage, options);
     if (isSingleHost(host)) mergeIntoUserKubeconfig(paths);
     else await askCluster(paths, (client) => updateJoinObjects(client, readCaCertificate(paths)));
@@ -77,17 +77,23 @@ async function runStages(paths: ClusterPaths, host: Host, rotation: Rotation, op
 /** Names the hosts and pods that the last step would cut off, and waits until there are none. */
 async function waitForLateClients(
   paths: ClusterPaths,
-  plan: Plan,
+  rotation: Rotation,
   { force, timeoutMs, print }: RotateOptions,
 ): Promise<void> {
   const describe = (): Promise<string> =>
     askCluster(paths, async (client) =>
-      describeCutOff(plan, (await client.resource(nodes).list()).items, (await client.resource(pods).list()).items),
+      describeCutOff(
+        rotation.plan,
+        (await client.resource(nodes).list()).items,
+        (await client.resource(pods).list()).items,
+      ),
     );
   let late = await describe();
   if (late === '') return;
   print(`\n${late}${force ? '' : 'Waiting for them. You can interrupt this command, and run it again later.\n'}\n`);
-  if (force || (await poll(async () => (late = await describe()) === '', { timeoutMs, intervalMs: 3_000 }))) return;
+  if (force) return;
+  await rotation.update({ state: 'paused' });
+  if (await poll(async () => (late = await describe()) === '', { timeoutMs, intervalMs: 3_000 })) return;
   throw new CliError(
     `the old keys still count.\n${late}Run this command again when that is done, or with --force. Pods that never call the API lose nothing.`,
   );

@@ -57,9 +57,13 @@ async function killIn(stage: number, host: Host, ...flags: string[]): Promise<vo
   const command = spawn(program!, args, { env: host.environment, stdio: 'inherit' });
   const ended = once(command, 'exit');
   const next = host === first ? second : first;
-  const changedFile = ['pki/ca.crt', 'pki/ca.key', 'kube-proxy.kubeconfig', 'pki/apiserver.crt', 'pki/sa.pub'][
-    stage - 1
-  ]!;
+  const changedFile = [
+    'pki/ca.crt',
+    'pki/ca.key',
+    'state/kubelet/pki/kubelet-client-current.pem',
+    'pki/apiserver.crt',
+    'pki/sa.pub',
+  ][stage - 1]!;
   const read = () => readFileSync(join(next.home, changedFile), 'utf8');
   const before = read();
   await eventually(

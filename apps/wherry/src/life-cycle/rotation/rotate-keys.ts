@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodes, pods } from '@wherry/api';
-import { poll } from '@wherry/basics';
+import { leavingFreeSpace, poll } from '@wherry/basics';
 import { formatTime, type RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import { newAuthorityOf, type Plan, readPlan, stages } from '../../certs/rotation/plan.ts';
@@ -122,7 +122,8 @@ async function finishWithBackup(paths: ClusterPaths, host: Host, message: string
   await progress.step('backup', async () => {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const store = readStore({ pki: paths.pki, endpoints: [controlPlanesOf(host)[0]!.clientUrl] });
-    await writePrivateFile(path, makeBackup(paths, { store, near: path, now, warn: (text) => progress.warn(text) }));
+    const content = makeBackup(paths, { store, near: path, now, warn: (text) => progress.warn(text) });
+    await writePrivateFile(path, leavingFreeSpace(folder, content));
   });
   rmSync(messagePath(paths));
   return `${message}Earlier backups have the old keys. Copy this one to a safe place: ${path}\n`;

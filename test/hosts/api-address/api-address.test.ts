@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pods } from '@wherry/api';
+import { type Pod, pods } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { holderOf } from '../../harness/hosts/api-address.ts';
@@ -14,6 +14,12 @@ import { eventually } from '../../harness/wait.ts';
 
 const withIpv6 = ['--pod-network-cidr=fd00:10:244::/56', '--service-cidr=fd00:10:96::/112', '--proxy-mode=nftables'];
 const announce = (address: string): string[] => [`--control-plane-endpoint=${address}`, '--announce-endpoint'];
+
+function serverPod(name: string): Pod {
+  const pod = peerPod({ name, serve: ['tcp:80'] });
+  pod.spec.containers[0]!.env = [{ name: 'LISTEN', value: '::' }];
+  return pod;
+}
 
 // Each cluster also has a worker. The tests build on each other.
 describe.each([
@@ -74,7 +80,7 @@ describe.each([
   });
 
   test('only the port of the API answers, and no Service can take it', async () => {
-    await cluster.client.resource(pods).create(peerPod({ name: 'web', serve: ['tcp:80'] }));
+    await cluster.client.resource(pods).create(serverPod('web'));
     await eventually(() =>
       kubectl('expose', 'pod', 'web', '--type=NodePort', '--port=6443', '--target-port=80', `--external-ip=${address}`),
     );
@@ -114,7 +120,7 @@ describe.each([
       await eventually(async () =>
         expect(await first.wherryFails(['doctor'])).toContain('start kube-proxy on a control'),
       );
-      await cluster.client.resource(pods).create(peerPod({ name: 'later' }));
+      await cluster.client.resource(pods).create(serverPod('later'));
       await cluster.readyPod('default', 'later');
       await first.wherryOk(['token', 'list']);
       await first.wherryOk(['restart', 'kube-proxy']);

@@ -99,6 +99,15 @@ test("a name is added to the API's certificate", async () => {
   expect(await owner('settings apply')).toBe('No daemon had to be restarted.\n');
 });
 
+test("keys are not replaced while a daemon has the owner's own authority", async () => {
+  const ca = readFileSync('/etc/wherry/pki/ca.crt', 'utf8');
+  writeFileSync('/etc/wherry/own.crt', ca);
+  await owner('settings set scheduler.client-ca-file=/etc/wherry/own.crt');
+  expect((await tryOwner('certs rotate')).stderr).toContain('remove these settings: scheduler --client-ca-file');
+  expect(readFileSync('/etc/wherry/pki/ca.crt', 'utf8')).toBe(ca);
+  await owner('settings unset scheduler.client-ca-file');
+});
+
 let backup: string;
 test('the kubeconfig of the released version works until the last step of a rotation', async () => {
   const key = { name: 'one', secret: Buffer.alloc(32, 7).toString('base64') };

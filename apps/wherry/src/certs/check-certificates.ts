@@ -5,6 +5,7 @@ import {
   type FoundCertificate,
   type HostCertificates,
   isOwnCertificate,
+  isValidAt,
 } from './find-certificates.ts';
 
 const dayMs = 86_400_000;
@@ -38,8 +39,11 @@ export function checkCertificates({ certificates, authorities }: HostCertificate
     if (cert === undefined) return [];
     return [{ name: known.name, cert, warningMs: certificateWarningMs, remedy: remedyFor(cert, authorityOf(found)) }];
   });
+  const tooLate = 'only a valid authority can be replaced: create a new cluster, and move the workloads to it';
   const signers = authorities.flatMap(({ name, cert }): Expiring[] =>
-    cert === undefined ? [] : [{ name, cert, warningMs: authorityWarningMs, remedy: rotateRemedy }],
+    cert === undefined
+      ? []
+      : [{ name, cert, warningMs: authorityWarningMs, remedy: isValidAt(cert, now) ? rotateRemedy : tooLate }],
   );
   return [...damaged, ...checkGroup('certificates', leaves, now), ...checkGroup('authorities', signers, now)];
 }

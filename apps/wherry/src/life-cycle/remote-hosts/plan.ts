@@ -88,7 +88,9 @@ function membershipProblem(host: PlannedHost, first: PlannedHost): string | unde
   if (first.action === 'init' && first.record?.store?.state !== 'new')
     return `has a cluster, but the file lists no control plane that "wherry init" or "wherry join" has set up; ${remedy}`;
   if (authorities.some((hash) => first.authorities.includes(hash))) return undefined;
-  return `belongs to another cluster than ${first.ssh}; ${remedy}`;
+  const missed =
+    role === 'worker' ? '. If it was off while the keys were replaced, run "wherry join" there instead' : '';
+  return `belongs to another cluster than ${first.ssh}; ${remedy}${missed}`;
 }
 
 function versionProblem({ record, running, tarball }: PlannedHost): string | undefined {

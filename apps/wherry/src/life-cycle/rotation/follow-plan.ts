@@ -22,6 +22,7 @@ import { checkStore } from '../../store/check-store.ts';
 import { quorumProblem } from '../../store/majority.ts';
 import { readCaCertificate } from '../steps/start-control-plane.ts';
 import { checkPendingRestarts, runDaemon } from '../steps/start-daemons.ts';
+import { requireStandardFiles } from './own-files.ts';
 
 const intervalMs = 1_000;
 /** A command that was killed leaves its plan running. */
@@ -79,6 +80,7 @@ async function advance(paths: ClusterPaths, host: Host, plan: Plan): Promise<str
   // The next rotation may have begun during the wait for the lock.
   if (before.stage >= stage || !isVouchedFor(plan, readCaCertificate(paths))) return [];
   await repairBeforeStart(paths);
+  requireStandardFiles(paths, host);
   writeProgress(paths, before);
   const programs: string[] = [];
   for (let next = before.stage + 1; next <= stage; next++)

@@ -22,6 +22,7 @@ import { readCaCertificate } from '../steps/start-control-plane.ts';
 import { areAddOnsRestarted, replaceTokens, restartAddOns, updateJoinObjects } from './cluster-objects.ts';
 import { describeCutOff, hostsWithOldKeys, section } from './cut-off.ts';
 import { askCluster } from './follow-plan.ts';
+import { requireStandardFiles } from './own-files.ts';
 import { Rotation, type WaitOptions } from './rotation.ts';
 
 /** The steps that the owner sees, each with its last stage. */
@@ -37,6 +38,7 @@ export async function rotateKeys(paths: ClusterPaths, options: RotateOptions): P
   const host = requireHost(paths);
   if (host.role === 'worker') throw new CliError('this host is a worker; run the command on a control plane');
   await lockAndRepair(paths);
+  requireStandardFiles(paths, host);
   const problem = await withHostClient(paths, findApiProblem);
   if (problem !== undefined) options.print(`Waiting for the API (${problem}); if this lasts, ${apiRemedy}.\n`);
   const found = await askCluster(paths, (client) => readPlan(client, readCaCertificate(paths)));

@@ -6,6 +6,7 @@ import {
   type AuthenticationOptions,
   type ExternalAuthentication,
 } from './access/authentication/authenticator.ts';
+import { isRemovedUser } from './access/authentication/removed-users.ts';
 import { createAuthorization } from './access/authorization/authorization.ts';
 import type { AuthorizerLink } from './access/authorization/authorizer-chain.ts';
 import type { Access } from './access/external/open-access.ts';
@@ -130,7 +131,7 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
   const eventLeases = new EventLeases(options.storage, options.eventTtlSeconds);
   const lookUpKey = (id: string, key: string) => served.get(id)?.cache.get(key)?.object;
   const authenticator = new Authenticator(options.authentication, lookUpKey, Date.now, nowMs);
-  const authorization = createAuthorization(options.authorizers, served);
+  const authorization = createAuthorization(options.authorizers, served, (user) => isRemovedUser(user, lookUpKey));
   const { isSimulatedAddress } = options;
   const list = (id: string) => (served.get(id)?.cache.list() ?? []).map(({ object }) => object);
   return {

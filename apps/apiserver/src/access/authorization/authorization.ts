@@ -2,8 +2,7 @@ import type { PersistentVolume, Pod, Role, RoleBinding, VolumeAttachment } from 
 import type { KubeObject } from '@wherry/apimachinery';
 import { maxKeptFactor, type CacheObserver } from '../../cache/watch-cache.ts';
 import type { Served } from '../../registry/served.ts';
-import { isRemovedUser } from '../authentication/removed-users.ts';
-import type { FindCachedObject } from '../authentication/token-authenticator.ts';
+import type { User } from '../../request/context.ts';
 import type { Authorizer } from './authorizer.ts';
 import { AuthorizerChain, alwaysAllow, alwaysDeny, type AuthorizerLink, type BuiltInMode } from './authorizer-chain.ts';
 import { nodeRules } from './default-roles/node-rules.ts';
@@ -32,6 +31,7 @@ export interface Authorization {
 export function createAuthorization(
   links: readonly AuthorizerLink[],
   served: ReadonlyMap<string, Served>,
+  isRemoved: (user: User) => boolean,
 ): Authorization {
   const rbac = new RbacAuthorizer();
   feedRbac(rbac, served);
@@ -48,8 +48,7 @@ export function createAuthorization(
         return alwaysDeny;
     }
   };
-  const lookUp: FindCachedObject = (id, key) => served.get(id)?.cache.get(key)?.object;
-  return { authorizer: new AuthorizerChain(links, builtIn, (user) => isRemovedUser(user, lookUp)), rbac };
+  return { authorizer: new AuthorizerChain(links, builtIn, isRemoved), rbac };
 }
 
 function nodeAuthorizer(served: ReadonlyMap<string, Served>): NodeAuthorizer {

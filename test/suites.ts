@@ -116,7 +116,7 @@ export const suites: readonly Suite[] = [
   row('ssh-upgrade', 'all', 6, 'test/hosts/ssh/upgrade.test.ts', [...overSsh, wherry('life-cycle/upgrade')], { programs: [...ssh, `released-${releasedCommits.at(-1)}`] }),
   row('ipv6', 'all', 5, 'test/hosts/ipv6/*.test.ts', [wherry('config'), 'apps/kubelet/src/network', 'apps/cluster-dns']),
   row('wireguard', 'all', 7, 'test/hosts/wireguard/*.test.ts', ['apps/kubelet/src/network', '{apps,packages}/**/*wireguard*'], { programs: ['wg:wireguard-tools', 'wireguard-go', 'tcpdump'] }),
-  row('api-address', 'all', 7, 'test/hosts/api-address/*.test.ts', ['apps/kube-proxy/src/announcer', 'apps/**/*{api-address,api-endpoint,announce-endpoint}*']),
+  row('api-address', 'all', 9, 'test/hosts/api-address/*.test.ts', ['apps/kube-proxy/src/announcer', 'apps/**/*{api-address,api-endpoint,announce-endpoint}*']),
   row('named', 'all', 8, 'test/hosts/named/{side-by-side,manual,supervisor}.test.ts', [virtualHosts, 'docs/named-clusters.md']),
   row('named-registry', 'all', 4, 'test/hosts/named/registry-and-keys.test.ts', [virtualHosts], { programs: ['docker-registry'] }),
   row('named-faults', 'all', 6, 'test/hosts/named/{bad-days,recovery,repairs}.test.ts', [virtualHosts, wherry('checks')], { programs: ['faketime'] }),

@@ -92,6 +92,23 @@ describe.each([
     await eventually(() => kubectl('get', 'nodes'));
   });
 
+  test('the pool of load balancers skips the address', async () => {
+    const next = hosts.fabric.address(51);
+    await eventually(() =>
+      kubectl(
+        '-n',
+        'kube-system',
+        'create',
+        'configmap',
+        'load-balancer',
+        `--from-literal=addresses=${address}-${next}`,
+      ),
+    );
+    await eventually(() => kubectl('expose', 'pod', 'web', '--name=balanced', '--type=LoadBalancer', '--port=80'));
+    const outside = await cluster.agent(hosts.outside);
+    await eventually(() => outside.ask('tcp', next, 80));
+  });
+
   if (planes > 1) {
     test('the address leaves a host whose apiserver hangs', async () => {
       const holder = await holderOf(address, hosts.all);

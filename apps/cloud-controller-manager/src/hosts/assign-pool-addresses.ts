@@ -1,4 +1,4 @@
-import type { Service } from '@wherry/api';
+import { loadBalancer, type Service } from '@wherry/api';
 import { familyOf } from '@wherry/basics';
 import { keyOf } from '@wherry/client';
 import { canonicalAddress, rangesContain } from './addresses.ts';
@@ -16,7 +16,8 @@ export const addressAnnotation = 'wherry.io/load-balancer-ip';
 
 /** Assigns one address of a family to each Service. Services share an address only if each of them requests it. */
 export function poolAddressAssigner(state: LoadBalancerState, pool: AddressPool, family: 4 | 6): AddressAssigner {
-  const ofNodes = new Set(state.nodes.flatMap(internalIPsOf));
+  const ofApi = state.nodes.flatMap(({ metadata }) => metadata.annotations?.[loadBalancer.apiAddressAnnotation] ?? []);
+  const ofNodes = new Set([...state.nodes.flatMap(internalIPsOf), ...ofApi]);
   const users = new Map<string, Service[]>();
   const requestedAddress = (service: Service) => requestedAddresses(service).find((one) => familyOf(one) === family);
 

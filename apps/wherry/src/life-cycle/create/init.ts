@@ -126,7 +126,7 @@ export async function startFirstControlPlane(paths: ClusterPaths, host: Host, st
   await startNode(context, { caPem, servers: apiserverUrlsForHost(host, apiservers), token, bootstrap });
   // A restored node has its label, and its owner may have removed the taint.
   if (configuration !== undefined)
-    await progress.step('control-plane label and taint', () => labelControlPlane(admin, host.nodeName));
+    await progress.step('control-plane label and taint', () => labelControlPlane(admin, host));
   await updateAddOns(context, admin);
   writeHost(paths, { ...host, complete: true });
 }

@@ -54,7 +54,7 @@ export async function joinControlPlane(context: SetupContext, servers: readonly 
 /** Adds the label and taint of control planes, and lists the new apiserver in cluster-info. */
 export async function registerControlPlane({ paths, host, progress }: SetupContext): Promise<void> {
   await using admin = hostAdminClient(paths);
-  await progress.step('control-plane label and taint', () => labelControlPlane(admin, host.nodeName));
+  await progress.step('control-plane label and taint', () => labelControlPlane(admin, host));
   await progress.step('servers in cluster-info', async () => (await updateClusterInfo(admin, paths, host)).join(', '));
 }
 

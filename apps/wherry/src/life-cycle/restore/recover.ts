@@ -153,6 +153,6 @@ export async function replaceMember(paths: ClusterPaths, before: Host, address: 
   await startDaemons({ ...context, mustRestart: () => true }, ['kubelet', 'kube-proxy']);
   await waitForNode(context, admin);
   const node = await findNode(admin, host.nodeName);
-  if (node?.metadata.labels?.[controlPlaneLabel] === undefined) await labelControlPlane(admin, host.nodeName);
+  if (node?.metadata.labels?.[controlPlaneLabel] === undefined) await labelControlPlane(admin, host);
   return `\nThis host is a member of the store again, as ${host.nodeName}.\n`;
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { nodes, endpointSlices } from '@wherry/api';
+import { loadBalancer, nodes, endpointSlices } from '@wherry/api';
 import { joinHostPort, requirePemFiles } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { allowFirstStart, containsStore } from '@wherry/store/first-start';
@@ -8,6 +8,7 @@ import { ensureBootstrapObjects } from '../../certs/bootstrap/bootstrap-objects.
 import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
 import { ensureAdminBinding, updateAdminKubeconfig } from '../../certs/users/admin-user.ts';
 import {
+  announcedAddress,
   userUrls,
   type ClusterConfiguration,
   parseEndpoint,
@@ -87,12 +88,17 @@ export function hostAdminClient(paths: ClusterPaths): RestClient {
 }
 
 /** Adds the label and the taint of control planes to a Node. The taint keeps pods away that do not tolerate it. */
-export async function labelControlPlane(client: RestClient, nodeName: string): Promise<void> {
+export async function labelControlPlane(client: RestClient, { nodeName, cluster }: Host): Promise<void> {
   const resource = client.resource(nodes);
   const taint = { key: controlPlaneLabel, effect: 'NoSchedule' };
   const { spec } = await resource.get(nodeName);
   const others = (spec.taints ?? []).filter(({ key }) => key !== controlPlaneLabel);
-  const patch = { metadata: { labels: { [controlPlaneLabel]: '' } }, spec: { taints: [...others, taint] } };
+  const address = announcedAddress(cluster);
+  const annotations = address && { [loadBalancer.apiAddressAnnotation]: address };
+  const patch = {
+    metadata: { labels: { [controlPlaneLabel]: '' }, annotations },
+    spec: { taints: [...others, taint] },
+  };
   await resource.patch(nodeName, patch, { type: 'strategic' });
 }
 

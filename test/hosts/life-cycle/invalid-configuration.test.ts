@@ -53,6 +53,8 @@ function writeKey(letter: string): string {
 async function runScheduledBackup(): Promise<string[]> {
   const folder = join(first.home, 'state/backups');
   rmSync(folder, { recursive: true, force: true });
+  // A recorded failure would delay the next attempt.
+  rmSync(join(first.home, 'state/kubelet/scheduled-backup.json'), { force: true });
   await first.wherry(['maintain']);
   return globSync(join(folder, '*.backup'));
 }

@@ -29,6 +29,7 @@ const etcd = ['etcd-3.4', 'etcdctl-3.4'];
 const containerd = ['containerd-1.7', 'containerd-2.1', 'cni-plugins'];
 const compose = ['docker-compose', 'tini'];
 const disks = ['mkfs.ext4:e2fsprogs', 'mkfs.xfs:xfsprogs'];
+const wireguard = ['wg:wireguard-tools', 'wireguard-go'];
 const ssh = ['ssh:openssh-client', 'sshd', 'sudo'];
 const python = (folder: string, name: string): string => `/usr/lib/python3/dist-packages/${folder}:python3-${name}`;
 
@@ -107,7 +108,7 @@ export const suites: readonly Suite[] = [
   row('life-cycle', 'all', 8, 'test/hosts/life-cycle/!(years|addresses).test.ts', [wherry('{life-cycle,commands,config,checks}')]),
   row('renewal', 'all', 9, 'test/hosts/life-cycle/{years,addresses}.test.ts', [wherry('{certs,host/network,life-cycle/maintenance}'), 'apps/kubelet/src/bootstrap', 'packages/pki'], { programs: ['faketime'] }),
   row('keys', 'all', 5, 'test/hosts/keys/one-host.test.ts', [wherry('{certs,host/kubeconfigs,life-cycle/rotation}')], from(releasedCommits.at(-1)!)),
-  row('keys-hosts', 'all', 10, 'test/hosts/keys/several-hosts.test.ts', [wherry('{certs,life-cycle}/rotation')]),
+  row('keys-hosts', 'all', 10, 'test/hosts/keys/several-hosts.test.ts', [wherry('{certs,life-cycle}/rotation')], { programs: wireguard }),
   row('small-hosts', 'all', 5, 'test/hosts/small/*.test.ts', ['apps/kubelet/src/{eviction,garbage-collection,cgroups}'], { programs: disks }),
   row('recovery', 'all', 8, 'test/hosts/recovery/lost-majority.test.ts', [wherry('{store,life-cycle/restore}'), 'apps/wherry']),
   row('damaged-hosts', 'all', 11, 'test/hosts/recovery/!(lost-majority).test.ts', [wherry('{store,host,checks/files}'), 'apps/wherry']),
@@ -115,7 +116,7 @@ export const suites: readonly Suite[] = [
   row('ssh', 'all', 5, 'test/hosts/ssh/create.test.ts', overSsh, { programs: ssh }),
   row('ssh-upgrade', 'all', 7, 'test/hosts/ssh/upgrade.test.ts', [...overSsh, wherry('life-cycle/upgrade')], { programs: [...ssh, `released-${releasedCommits.at(-1)}`] }),
   row('ipv6', 'all', 5, 'test/hosts/ipv6/*.test.ts', [wherry('config'), 'apps/kubelet/src/network', 'apps/cluster-dns']),
-  row('wireguard', 'all', 7, 'test/hosts/wireguard/*.test.ts', ['apps/kubelet/src/network', '{apps,packages}/**/*wireguard*'], { programs: ['wg:wireguard-tools', 'wireguard-go', 'tcpdump'] }),
+  row('wireguard', 'all', 7, 'test/hosts/wireguard/*.test.ts', ['apps/kubelet/src/network', '{apps,packages}/**/*wireguard*'], { programs: [...wireguard, 'tcpdump'] }),
   row('api-address', 'all', 9, 'test/hosts/api-address/*.test.ts', ['apps/kube-proxy/src/announcer', 'apps/**/*{api-address,api-endpoint,announce-endpoint}*']),
   row('named', 'all', 8, 'test/hosts/named/{side-by-side,manual,supervisor}.test.ts', [virtualHosts, 'docs/named-clusters.md']),
   row('named-registry', 'all', 4, 'test/hosts/named/registry-and-keys.test.ts', [virtualHosts], { programs: ['docker-registry'] }),

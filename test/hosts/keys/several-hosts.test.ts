@@ -86,7 +86,8 @@ async function expectNoLostWrite(writes: WriteLoad): Promise<void> {
 
 beforeAll(async () => {
   hosts = await startHosts(5);
-  cluster = await makeCluster(hosts, 3);
+  const endpoint = [`--control-plane-endpoint=${hosts.fabric.address(100)}`, '--announce-endpoint'];
+  cluster = await makeCluster(hosts, 3, [...endpoint, '--pod-network-backend=wireguard']);
   [first, second, , worker, absent] = hosts.all as [Host, Host, Host, Host, Host];
   const annotations = { 'kubernetes.io/service-account.name': 'default' };
   const secret = {
@@ -171,5 +172,5 @@ test('each control plane replaces an admin.kubeconfig that was taken back, and g
   await second.wherryOk(['maintain']);
   expect(await first.wherryOk(['settings', 'add-api-name', 'api.home.test'])).toContain('host2, host3');
   await second.wherryOk(['settings', 'apply']);
-  await second.kubectl(['get', 'nodes', '--tls-server-name=api.home.test']);
+  await second.kubectl(['get', 'nodes', `--server=https://${second.address}:6443`, '--tls-server-name=api.home.test']);
 });

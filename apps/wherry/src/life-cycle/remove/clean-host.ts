@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { wireguard } from '@wherry/api/wireguard';
 import { runProgram, poll, removeRecordedCgroups } from '@wherry/basics';
 import { programPath } from '@wherry/bundle/program-path';
 import { AttachmentFiles, deleteAttachment } from '@wherry/cni';
@@ -17,7 +16,7 @@ const releaseMs = 3_000;
 
 const bridge = 'wherry0';
 /** Names of the tunnels to the pods of other nodes. wireguard-go ends when its interface is deleted. */
-const tunnels = ['wherry.1', 'wherry-v6.1', wireguard.device];
+const tunnels = ['wherry.1', 'wherry-v6.1', 'wherry-wg'];
 const pluginTimeoutMs = 30_000;
 
 export async function removeContainers(runtime: HostRuntime, paths: ClusterPaths): Promise<string> {

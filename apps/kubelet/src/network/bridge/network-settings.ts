@@ -2,7 +2,7 @@ import { familyOf, formatCidr, parseClusterRanges } from '@wherry/basics';
 import { parsePodRange } from './pod-range.ts';
 
 /**
- * How pods on other nodes are reached: through routes (host-gw), through tunnels (vxlan, wireguard), or by other means
+ * The way to pods on other nodes: through routes (host-gw), through tunnels (vxlan, wireguard), or by other means
  * that the kubelet does not manage (none).
  */
 export type NodeNetworkBackend = 'none' | 'host-gw' | 'vxlan' | 'wireguard';

@@ -7,7 +7,7 @@ import { readFileIfExists } from '../../host/processes/proc.ts';
 import { rotateRemedy } from '../check-certificates.ts';
 import { idOf, newAuthorityOf, type Plan, stages } from './plan.ts';
 
-/** How far a host has come. It keeps this in rotation.json, and tells the cluster in an annotation of its Node. */
+/** The progress of a host in a rotation. It is stored in rotation.json, and in an annotation of the host's Node. */
 export interface HostProgress {
   readonly version: 1;
   readonly id: string;

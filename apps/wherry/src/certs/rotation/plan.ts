@@ -13,7 +13,7 @@ export const stages = { trust: 1, sign: 2, nodes: 3, serve: 4, drop: 5 } as cons
 export type KeyFiles = Readonly<Record<string, string>>;
 
 /**
- * What `wherry certs rotate` asks of the hosts. It stays in the cluster afterwards, for hosts that were off. Write access
+ * The plan of `wherry certs rotate`. It stays in the cluster afterwards, for hosts that were off. Write access
  * to a ConfigMap must not be enough to add an authority, so the old authority signs the new ones, which sign the plan.
  */
 export interface Plan {

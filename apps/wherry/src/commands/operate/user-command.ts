@@ -1,6 +1,5 @@
 import type { RestClient } from '@wherry/client';
 import {
-  alignColumns,
   CliError,
   type CommandSpec,
   defineCommand,
@@ -30,6 +29,7 @@ import { requireHost } from '../../host/single-host.ts';
 import { readCaCertificate } from '../../life-cycle/steps/start-control-plane.ts';
 import { adminClient, adminServers } from '../admin-client.ts';
 import { homeFlag, requireArguments } from '../flags.ts';
+import { printTable } from '../output.ts';
 
 const yearMs = 365 * 86_400_000;
 const minTtlMs = 600_000;
@@ -100,8 +100,8 @@ const listCommand = defineCommand({
         new Date(expires) < io.now() ? 'Expired' : signed,
       ];
     });
-    const lines = [['NAME', 'ROLE', 'NAMESPACES', 'EXPIRES', 'STATUS'], ...rows].map((row) => `${row.join('\t')}\n`);
-    out(alignColumns(lines.join(''), { minWidth: 6, padding: 3 }));
+    const columns = ['NAME', 'ROLE', 'NAMESPACES', 'EXPIRES', 'STATUS'];
+    printTable({ flags: { output: '' }, out }, { columns, rows, json: rows });
   },
 });
 

@@ -36,7 +36,7 @@ export async function hasPendingWork(paths: ClusterPaths, now: Date): Promise<bo
   return old.length > 0 || (await hasLostParts(paths, host)) || (await isBackupDue(paths, host, now));
 }
 
-/** Returns what the owner has asked of this host through the cluster. */
+/** Asks the API whether this host must follow a rotation of keys, or replace its admin.kubeconfig. */
 export async function findClusterWork(paths: ClusterPaths): Promise<'keys' | 'admin' | undefined> {
   const host = findCompleteHost(paths);
   if (host === undefined || findDamagedCredentials(paths, host).length > 0) return undefined;

@@ -1,4 +1,5 @@
 export { readServiceAccountKeys, type ServiceAccountKeys } from './access/authentication/service-account-keys.ts';
 export { defaults, type ApiserverOptions } from './options.ts';
-export type { FaultInjector, FaultRequest, OpenWatch, WatchFaults } from './request/faults.ts';
+export type { AnswerFault, FaultInjector, FaultRequest, OpenWatch, WatchFaults } from './request/faults.ts';
 export { startApiserver, type Apiserver } from './server.ts';
+export type { BackendRequest } from './streaming/connector.ts';

@@ -1,3 +1,4 @@
+import type { RequestListener } from 'node:http';
 import type { Health, Logger } from '@wherry/daemon';
 import type { Storage } from '@wherry/store';
 import type { Registry as MetricsRegistry } from 'prom-client';
@@ -6,6 +7,7 @@ import type { ExternalAccessOptions } from './access/external/flags.ts';
 import type { Auditor } from './audit/auditor.ts';
 import type { FaultInjector } from './request/faults.ts';
 import type { CapacityOptions } from './storage/capacity/capacity.ts';
+import type { OpenBackend } from './streaming/connector.ts';
 
 /** Options of an apiserver. Certificates and keys are PEM texts. */
 export interface ApiserverOptions {
@@ -26,9 +28,13 @@ export interface ApiserverOptions {
   permitPortSharing?: boolean | undefined;
   /** The IP address at which clients reach this apiserver. It becomes an endpoint of the Service default/kubernetes. */
   advertiseAddress: string;
-  tlsCert: string;
-  tlsKey: string;
-  clientCa: string;
+  /** Replaces the port, for clients in this process. The apiserver then needs no certificates. */
+  listen?: ((handler: RequestListener) => { port: number; close(): Promise<void> }) | undefined;
+  /** Starts a request to a kubelet or an aggregated API server in this process. Returns undefined for other servers. */
+  openBackend?: OpenBackend | undefined;
+  tlsCert?: string;
+  tlsKey?: string;
+  clientCa?: string;
   authentication?: Partial<AuthenticationOptions> | undefined;
   /** Authorizers in their order: Node, RBAC, Webhook, AlwaysAllow or AlwaysDeny. */
   authorizationMode: readonly string[];
@@ -136,6 +142,5 @@ export function completeAuthenticationOptions({
 
 /** Returns the CA certificates that the server names in the TLS handshake when it requests a client certificate. */
 export function acceptedClientCas({ clientCa, authentication }: ApiserverOptions): string[] {
-  const proxies = authentication?.requestHeader?.clientCa;
-  return proxies === undefined ? [clientCa] : [clientCa, proxies];
+  return [clientCa, authentication?.requestHeader?.clientCa].filter((ca) => ca !== undefined);
 }

@@ -6,7 +6,7 @@ import type { ApiserverOptions } from './options.ts';
 /** Reads the certificates and keys of the server, and those for its requests to other servers. */
 export async function readCertificates(
   flags: FlagValues<typeof apiserverFlags>,
-): Promise<Pick<ApiserverOptions, 'tlsCert' | 'tlsKey' | 'clientCa' | 'proxyClient' | 'kubelet'>> {
+): Promise<Record<'tlsCert' | 'tlsKey' | 'clientCa', string> & Pick<ApiserverOptions, 'proxyClient' | 'kubelet'>> {
   return {
     tlsCert: await readRequiredFile('--tls-cert-file', flags.tlsCertFile),
     tlsKey: await readRequiredFile('--tls-private-key-file', flags.tlsPrivateKeyFile),

@@ -54,6 +54,7 @@ export function createRequestHandlers(given: RequestHandlerOptions): RequestHand
     identity: options.kubelet,
     allowLoopback: options.allowLoopbackNodes,
     withoutKubelets: options.withoutKubelets,
+    openBackend: options.openBackend,
     simulatedLogsPort: options.simulatedLogsPort,
     stopping,
     auditor: options.auditor,

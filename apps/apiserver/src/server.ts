@@ -1,6 +1,7 @@
 import { tracing } from '@wherry/basics';
 import { queueMetrics } from '@wherry/daemon/metrics';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { FastifyInstance } from 'fastify';
 import { openAccess } from './access/external/open-access.ts';
 import { checkAdvertiseAddress, listenAddress, localUrl } from './addresses.ts';
 import { registryFromOptions } from './build-registry.ts';
@@ -12,7 +13,7 @@ import { addApiServiceMetrics } from './aggregation/availability-metrics.ts';
 import { CustomResourceController } from './custom-resources/controller.ts';
 import { maintainStore } from './maintain-store.ts';
 import type { ApiserverOptions } from './options.ts';
-import { listen } from './pipeline/listen.ts';
+import { listen, type Listener } from './pipeline/listen.ts';
 import { ApiserverMetrics } from './pipeline/metrics.ts';
 import { parseServiceRanges } from './registry/services/ip-range.ts';
 import { createRequestHandlers, createRequestLimits, gaugeSources } from './request-handlers.ts';
@@ -88,11 +89,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   access.keepUpdated(registry, stopping);
   await retryWhileUnavailable('custom-resources', log, stopping, () => customResources.start());
   await aggregator.reconcile();
-  const listener = await listen(app, {
-    host: listenAddress(options),
-    port,
-    reusePort: options.permitPortSharing ?? false,
-  });
+  const listener = await openListener(app, options);
   port = listener.port;
 
   apiservers = new LiveApiservers(storage, { ip: options.advertiseAddress, port });
@@ -129,6 +126,13 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
       access.close();
     },
   };
+}
+
+async function openListener(app: FastifyInstance, options: ApiserverOptions): Promise<Listener> {
+  const { securePort: port, permitPortSharing: reusePort = false } = options;
+  if (options.listen === undefined) return listen(app, { host: listenAddress(options), port, reusePort });
+  await app.ready();
+  return options.listen((request, response) => app.server.emit('request', request, response));
 }
 
 async function loadTracing(): Promise<ApiserverTracing | undefined> {

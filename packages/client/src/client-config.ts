@@ -1,5 +1,6 @@
 import { createSecureContext, type PeerCertificate, type SecureContext, type TLSSocket } from 'node:tls';
 import { checkServerIdentity, trustAnchors } from '@wherry/basics';
+import type { Transport } from './transport/transport.ts';
 
 /** Addresses and credentials for connecting to an apiserver. Certificates and keys are PEM texts, never paths. */
 export interface ClientConfig {
@@ -22,6 +23,8 @@ export interface ClientConfig {
   readonly tokenExpiresAtMs?: number | undefined;
   /** Replaces `tls.connect` for requests without an upgrade, to verify the server by other rules. */
   readonly connectTls?: ((options: object) => TLSSocket) | undefined;
+  /** Replaces the network and TLS, for a server in this process. Such a client cannot upgrade connections. */
+  readonly connect?: (() => Promise<Transport>) | undefined;
   readonly userAgent?: string | undefined;
   readonly impersonate?: Impersonation | undefined;
 }

@@ -78,7 +78,12 @@ export type {
 } from './rest/request.ts';
 export { readClusterUid, readMetadata } from './rest/cluster-uid.ts';
 export { RestClient, type RestClientOptions, type ServerReader } from './rest/rest-client.ts';
-export { ConnectionError } from './transport/transport.ts';
+export {
+  ConnectionError,
+  type Transport,
+  type TransportRequest,
+  type TransportResponse,
+} from './transport/transport.ts';
 export { openUpgrade, type Upgraded } from './transport/upgrade.ts';
 export {
   runWorkers,

@@ -29,7 +29,7 @@ export async function publishAuthenticationConfig(registry: ServerRegistry, now:
     }
     return;
   }
-  if (deepEqual({ ...found.data, ...wanted }, found.data)) return;
+  if (deepEqual({ ...found.data, ...wanted }, found.data ?? {})) return;
   await updateObject(registry, served, key, name, options, (old) => {
     const object = clone(old) as ConfigMap;
     object.data = { ...object.data, ...wanted };
@@ -38,7 +38,7 @@ export async function publishAuthenticationConfig(registry: ServerRegistry, now:
 }
 
 export function authenticationConfigData({ clientCa, requestHeader }: AuthenticationOptions): Record<string, string> {
-  const data: Record<string, string> = { 'client-ca-file': clientCa };
+  const data: Record<string, string> = clientCa === undefined ? {} : { 'client-ca-file': clientCa };
   if (requestHeader === undefined) return data;
   const list = (names: readonly string[]) => JSON.stringify(names);
   return {

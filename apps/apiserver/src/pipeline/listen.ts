@@ -12,8 +12,8 @@ import { sendAnswer } from './respond.ts';
 
 export interface AppOptions {
   /** Certificates and keys are PEM texts. */
-  cert: string;
-  key: string;
+  cert: string | undefined;
+  key: string | undefined;
   clientCa: string | string[];
   /** Time within which a client must send a whole HTTP/1.1 request. */
   requestTimeoutMs: number;

@@ -15,7 +15,7 @@ import { abortResponse } from '../request/connection.ts';
 import type { Answer, RequestContext, Response, User } from '../request/context.ts';
 import type { DisconnectSignals } from '../request/disconnect-signals.ts';
 import { errorAnswer, isUnexpectedError } from '../request/error-status.ts';
-import type { FaultInjector } from '../request/faults.ts';
+import type { AnswerFault, FaultInjector } from '../request/faults.ts';
 import type { RequestInfo } from '../request/request-info.ts';
 import type { RequestTrace, Tracer } from '../trace/tracer.ts';
 import type { RequestSpan } from '../tracing/request-spans.ts';
@@ -60,12 +60,14 @@ export class RequestState implements RequestContext {
   audit: RequestAudit | undefined;
   trace: RequestTrace | undefined;
   span: RequestSpan | undefined;
-  fault: 'reset' | 'reset-after' | undefined;
+  fault: AnswerFault | undefined;
   deadlineMs: number | undefined;
   body: Buffer | undefined;
   now!: Date;
   readonly #response: Response;
   readonly #options: PipelineOptions;
+  #faults: RequestContext['faults'];
+  #error: unknown;
   #signal: AbortSignal | undefined;
   #deliveryObserver: DeliveryObserver | undefined;
   #onAnswered: (() => void) | undefined;
@@ -117,17 +119,18 @@ export class RequestState implements RequestContext {
 
   get faults(): RequestContext['faults'] {
     const { faults: injector, registry } = this.#options;
-    if (injector === undefined) return undefined;
+    if (injector === undefined || this.#faults !== undefined) return this.#faults;
     const { info, user, headers } = this;
     const kind = findServed(registry, info.group, info.version, info.resource)?.resource.kind ?? '';
-    return { injector, request: { user: user.name, userAgent: headers['user-agent'] ?? '', info, kind } };
+    this.#faults = { injector, request: { user: user.name, userAgent: headers['user-agent'] ?? '', info, kind } };
+    return this.#faults;
   }
 
   /** Sends 504 at the deadline. The handler keeps its seat until it ends, and its answer is then ignored. */
   startTimeout(): NodeJS.Timeout | undefined {
     if (this.deadlineMs === undefined) return undefined;
     const expire = (): void => {
-      const answer = errorAnswer(timeout('request did not complete within the allotted timeout'));
+      const answer = timeoutAnswer();
       sendAnswer(this.#response, answer, this.responseHeaders, []).catch((error: unknown) => this.#abort(error));
     };
     // Node keeps a list of timers for each delay, so the delay is a whole number.
@@ -138,6 +141,7 @@ export class RequestState implements RequestContext {
   /** Converts the error of a stage or a handler to a response, and records it. */
   answerFor(error: unknown): Answer {
     const { log } = this.#options;
+    this.#error = error;
     const answer = errorAnswer(error);
     if (this.seen !== undefined && isOverloadError(error)) log.refused(this.seen);
     if ('status' in answer && answer.status >= 500) log.failed(this.method, this.incoming.url ?? '', error);
@@ -146,7 +150,8 @@ export class RequestState implements RequestContext {
   }
 
   /** Ends the request: releases its seats, sends the answer, and records it in the audit log, trace and metrics. */
-  async respond(answer: Answer): Promise<void> {
+  async respond(result: Answer): Promise<void> {
+    const answer = this.#injectedAnswer() ?? result;
     const response = this.#response;
     for (const seat of this.seats) seat.release();
     try {
@@ -169,11 +174,26 @@ export class RequestState implements RequestContext {
     return new Promise((resolve) => (this.#onAnswered = resolve));
   }
 
+  #injectedAnswer(): Answer | undefined {
+    const { faults } = this.#options;
+    if (faults === undefined || this.seen?.user === undefined) return undefined;
+    const fault = faults.beforeAnswer?.(this.faults!.request, this.#error) ?? this.fault;
+    if (fault === undefined || this.#error !== undefined) return undefined;
+    return fault === 'timeout-after' ? timeoutAnswer() : resetConnection;
+  }
+
   #abort(error: unknown): void {
     this.#options.log.failed(this.method, this.incoming.url ?? '', error);
     this.audit?.panicked(error);
     abortResponse(this.#response);
   }
+}
+
+/** An answer that breaks the connection, so that the client cannot know whether the request was processed. */
+export const resetConnection: Answer = { stream: async (response) => abortResponse(response) };
+
+function timeoutAnswer(): Answer {
+  return errorAnswer(timeout('request did not complete within the allotted timeout'));
 }
 
 /** Returns the audit ID that the client has sent, or a new one. */

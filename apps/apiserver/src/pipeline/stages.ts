@@ -2,12 +2,13 @@ import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance, RouteHandlerMethod } from 'fastify';
 import { allow, identify } from '../access/identify.ts';
 import { afterRequestBurst, isRequestTimeUsedUp } from '../event-loop/request-bursts.ts';
-import { abortResponse, isResponseClosed } from '../request/connection.ts';
+import { isResponseClosed } from '../request/connection.ts';
 import type { Answer, RequestContext } from '../request/context.ts';
 import { requestedTimeoutMs } from '../request/query-values.ts';
 import { isLongRunning } from '../request/request-info.ts';
 import { readBody } from './read-body.ts';
-import { RequestState, type PipelineOptions } from './request-state.ts';
+import { RequestState, resetConnection, type PipelineOptions } from './request-state.ts';
+import { readSentMetadata } from './sent-metadata.ts';
 
 /**
  * Every request passes these stages in this order, and then the handler of its route (routes.ts). A stage rejects a
@@ -52,8 +53,11 @@ async function authorize(state: RequestState, { registry }: PipelineOptions): Pr
 }
 
 /** Lets tests of clients delay or fail the request. Daemons have no fault injector. */
-async function injectFault(state: RequestState, { faults }: PipelineOptions): Promise<void> {
-  if (faults?.isArmed) state.fault = await faults.beforeRequest(state.faults!.request, state.signal);
+async function injectFault(state: RequestState, { faults, registry }: PipelineOptions): Promise<void> {
+  if (!faults?.isArmed) return;
+  state.fault = await faults.beforeRequest(state.faults!.request, state.signal, () =>
+    readSentMetadata(state, registry),
+  );
 }
 
 /** Limits the number of running requests, with 429 under overload. Watches and streams need no seat. */
@@ -80,12 +84,11 @@ export function handle(handler: RouteHandler): RouteHandlerMethod {
     let answer = resetConnection;
     try {
       if (state.fault !== 'reset') {
-        if (state.needsBody) state.body = await readBody(state.incoming);
+        if (state.needsBody) state.body ??= await readBody(state.incoming);
         // Many bodies can arrive at once. Urgent requests are answered between them.
         if (state.body !== undefined && isRequestTimeUsedUp()) await afterRequestBurst();
         state.now = state.clock();
-        const result = await handler(state);
-        if (state.fault !== 'reset-after') answer = result;
+        answer = await handler(state);
       }
     } catch (error) {
       answer = state.answerFor(error);
@@ -102,9 +105,6 @@ export function handle(handler: RouteHandler): RouteHandlerMethod {
 function isUrgent({ url = '' }: IncomingMessage): boolean {
   return /^\/(readyz|livez|healthz|apis\/coordination\.k8s\.io\/v1\/namespaces\/[^/?]+\/leases\/)/.test(url);
 }
-
-/** An answer that breaks the connection, so that the client cannot know whether the request was processed. */
-const resetConnection: Answer = { stream: async (response) => abortResponse(response) };
 
 declare module 'fastify' {
   interface FastifyRequest {

@@ -3,10 +3,11 @@ import {
   badRequest,
   conflict,
   fieldInvalid,
-  invalid,
   type GroupResource,
+  invalid,
   type KubeObject,
   type ObjectMeta,
+  StatusError,
 } from '@wherry/apimachinery';
 import type { Served } from './served.ts';
 
@@ -68,8 +69,7 @@ export function keepSystemMetadata(served: Served, object: KubeObject, old: Kube
   if (meta.uid !== undefined && meta.uid !== '' && meta.uid !== before.uid) {
     if (!isPrecondition)
       throw invalid(served.resource, before.name, [fieldInvalid('metadata.uid', meta.uid, 'field is immutable')]);
-    const why = `Precondition failed: UID in precondition: ${meta.uid}, UID in object meta: ${before.uid ?? ''}`;
-    throw conflict(groupResource(served), before.name, why);
+    throw otherUidError(served, before.name, meta.uid, before.uid);
   }
   meta.uid = before.uid;
   meta.creationTimestamp = before.creationTimestamp;
@@ -79,4 +79,10 @@ export function keepSystemMetadata(served: Served, object: KubeObject, old: Kube
   meta.generation = before.generation;
   delete meta.selfLink;
   if (before.generateName !== undefined && meta.generateName === undefined) meta.generateName = before.generateName;
+}
+
+/** Returns the conflict for a write that is meant for another object with the same name. */
+export function otherUidError(served: Served, name: string, sentUid = '', storedUid = ''): StatusError {
+  const why = `Precondition failed: UID in precondition: ${sentUid}, UID in object meta: ${storedUid}`;
+  return conflict(groupResource(served), name, why);
 }

@@ -75,6 +75,12 @@ export type Answer =
       stream(response: Response, headers?: { readonly warning: string[] }): Promise<void>;
     };
 
+/** Passes a changed object to the trace and to the fault injector. */
+export function reportWrite(context: Pick<RequestContext, 'trace' | 'faults'> | undefined, entry: Entry): void {
+  context?.trace?.wrote(entry);
+  context?.faults?.injector.wrote?.(context.faults.request, entry);
+}
+
 const json = 'application/json';
 
 export function jsonAnswer(status: number, value: unknown, headers?: Record<string, string>): Answer {

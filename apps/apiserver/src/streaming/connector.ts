@@ -48,6 +48,8 @@ export interface BackendRequest {
   answerTimeoutMs?: number | undefined;
 }
 
+export type OpenBackend = (to: BackendEndpoint, request: BackendRequest) => ClientRequest | undefined;
+
 const answerTimeoutMs = 30_000;
 const maxIdleSockets = 16;
 /** The `path` of a request would be taken for a Unix socket. */
@@ -55,6 +57,7 @@ const connectTls = (options: object): TLSSocket => connect({ ...options, path: u
 
 /** The apiserver's connections to kubelets, pods and services. Redirects are never followed. */
 export class BackendConnector {
+  readonly #openInProcess: OpenBackend | undefined;
   readonly #tls: BackendTls;
   readonly #kubelets: Agent;
   readonly #insecureKubelets: Agent;
@@ -66,7 +69,8 @@ export class BackendConnector {
    */
   readonly #trusting: Agent;
 
-  constructor(identity: KubeletIdentity | undefined) {
+  constructor(identity: KubeletIdentity | undefined, openInProcess?: OpenBackend) {
+    this.#openInProcess = openInProcess;
     const ca = identity?.ca;
     this.#tls = {
       ...(identity ? { cert: identity.cert, key: identity.key } : {}),
@@ -82,6 +86,8 @@ export class BackendConnector {
 
   /** Starts a request. The caller writes the body, if there is one, and ends the request. */
   open(to: BackendEndpoint, outgoing: BackendRequest): ClientRequest {
+    const inProcess = this.#openInProcess?.(to, outgoing);
+    if (inProcess !== undefined) return inProcess;
     const { method, path, headers, signal, upgrade, insecure = false } = outgoing;
     const common = { host: to.address, port: to.port, method, path, headers, signal, setHost: false };
     const all = { ...common, headers: { host: hostAndPort(to), ...headers } };

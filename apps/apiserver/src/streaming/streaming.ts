@@ -4,6 +4,7 @@ import { badRequest } from '@wherry/apimachinery';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import type { Handler } from '../verbs/handler.ts';
 import type { BackendConnector, KubeletIdentity } from './connector.ts';
+import type { OpenBackend } from './connector.ts';
 import type { AggregatedServers, UpgradeOptions } from './upgrades.ts';
 
 export interface StreamingOptions {
@@ -13,6 +14,7 @@ export interface StreamingOptions {
   /** Whether all nodes are simulated and have no kubelet. */
   withoutKubelets?: boolean | undefined;
   simulatedLogsPort?: number | undefined;
+  openBackend?: OpenBackend | undefined;
   stopping: AbortSignal;
   auditor: UpgradeOptions['auditor'];
   answered: UpgradeOptions['answered'];
@@ -74,7 +76,8 @@ export class StreamingHandlers {
   }
 
   connect(): Promise<BackendConnector> {
-    this.#connector ??= import('./connector.ts').then(({ BackendConnector: Made }) => new Made(this.#options.identity));
+    const { identity, openBackend } = this.#options;
+    this.#connector ??= import('./connector.ts').then(({ BackendConnector: Made }) => new Made(identity, openBackend));
     return this.#connector;
   }
 }

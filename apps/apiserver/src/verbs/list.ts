@@ -72,6 +72,8 @@ async function readPage(
     return continued(registry, served, selection, limit, next);
   }
   await waitForRevision(hub, requested);
+  const old = context.faults && (await readOldState(context, registry, served, selection));
+  if (old !== undefined) return old;
   if (match !== 'Exact') return fromCache(served, selection, limit, { revision: hub.revision, startKey: '' });
   const first = { revision: requested!, startKey: '', listedAt: hub.revision };
   await checkReadable(context, registry, first);
@@ -79,6 +81,26 @@ async function readPage(
   // revision is too old.
   if (served.cache.lastChange <= first.revision) return fromCache(served, selection, limit, first);
   return fromStore(registry, served, selection, limit, first);
+}
+
+/** Returns the objects of an earlier revision, if an injected fault asks for the answer of a cache that is behind. */
+export async function readOldState(
+  context: RequestContext,
+  registry: ServerRegistry,
+  served: Served,
+  selection: Selection,
+): Promise<Page | undefined> {
+  const { faults } = context;
+  if (!faults?.injector.isArmed || requestedRevision(context) !== 0) return undefined;
+  const newest = registry.hub.revision;
+  const wanted = faults.injector.revisionToList?.(faults.request, newest) ?? newest;
+  if (wanted >= newest) return undefined;
+  // The client must be able to watch from this revision.
+  const revision = Math.max(wanted, await registry.revisionTimestamps.oldestRecent());
+  // Upstream's cache ignores the limit of such a list too.
+  return served.cache.remembers(revision)
+    ? fromCache(served, selection, 0, { revision, startKey: '' })
+    : fromStore(registry, served, selection, 0, { revision, startKey: '' });
 }
 
 /** Throws 410 if the user may not read that revision. Tokens are checked too, because a client can make them up. */

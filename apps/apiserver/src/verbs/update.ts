@@ -2,6 +2,7 @@ import { badRequest, clone, isNotFound, type KubeObject } from '@wherry/apimachi
 import { authorizeAdditionalVerb } from '../access/authorization/authorizer.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import { selectView } from '../encoding/views/select-view.ts';
+import { otherUidError } from '../registry/object-meta.ts';
 import { cacheKey, type Served } from '../registry/served.ts';
 import { encodedJsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
 import { createObject } from '../writes/create.ts';
@@ -24,6 +25,8 @@ export async function update(context: RequestContext, registry: ServerRegistry, 
     return encodedJsonAnswer(200, view.one(entry));
   } catch (error) {
     if (!served.strategy.createsOnUpdate || subresource !== '' || !isNotFound(error)) throw error;
+    // The sender means an object that was deleted. A copy would bring back its owner references, too.
+    if (sent.metadata.uid) throw otherUidError(served, name, sent.metadata.uid, '');
     await authorizeAdditionalVerb('create', context.user, context.info, registry.authorizer);
     delete sent.metadata.resourceVersion;
     return encodedJsonAnswer(201, view.one(await createObject(registry, served, sent, namespace, options)));

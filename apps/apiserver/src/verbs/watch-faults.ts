@@ -19,6 +19,7 @@ export function injectWatchFaults(
   const complete = watcher.complete.bind(watcher);
   const held: CacheEvent[] = [];
   let heldBytes = 0;
+  let firstDropped = Infinity;
   let released: Promise<void> = Promise.resolve();
 
   const hold = (event: CacheEvent, until: Promise<void> | undefined): void => {
@@ -37,13 +38,11 @@ export function injectWatchFaults(
     const type = watchEventType(event, matches);
     if (type === undefined) return false;
     const fault = faults.beforeEvent(type, event.entry.key);
-    if (fault === 'drop') return false;
     if (fault === undefined && held.length === 0) return offer(event, frames);
-    hold(event, fault);
+    if (fault === 'drop') firstDropped = Math.min(firstDropped, event.revision);
+    else hold(event, fault);
     return false;
   };
-  watcher.complete = (revision) => {
-    const next = held[0];
-    return complete(next === undefined ? revision : next.revision - 1);
-  };
+  // A bookmark promises that all earlier events were sent. No client could be correct if a fault broke this promise.
+  watcher.complete = (revision) => complete(Math.min(revision, firstDropped - 1, (held[0]?.revision ?? Infinity) - 1));
 }

@@ -18,6 +18,7 @@ import { checkWatchOptions } from './check-options.ts';
 import { oldestReadable, unreadablePastError } from './past.ts';
 import { requestedRevision, waitForRevision } from './resource-version.ts';
 import { selectEntries, parseSelection, type Selection } from './selection.ts';
+import { readOldState } from './list.ts';
 import { injectWatchFaults } from './watch-faults.ts';
 
 /** Maximum number of unsent bytes of a watch. A client that reads more slowly is disconnected and has to list again. */
@@ -48,9 +49,11 @@ export async function watch(context: RequestContext, registry: ServerRegistry, s
   }
   const fromNow = options.initialEvents || options.revision === undefined || options.revision === 0;
   await waitForRevision(hub, options.initialEvents ? undefined : options.revision);
+  const sendsState = fromNow && options.initialEvents !== false;
+  const old = sendsState && context.faults ? await readOldState(context, registry, served, selection) : undefined;
   // `selectEntries` takes its snapshot synchronously, so it belongs to this revision.
-  const revision = fromNow ? hub.revision : options.revision!;
-  const initial = fromNow && options.initialEvents !== false ? await selectEntries(served, selection) : [];
+  const revision = old?.revision ?? (fromNow ? hub.revision : options.revision!);
+  const initial = old?.entries ?? (sendsState ? await selectEntries(served, selection) : []);
   const run = new WatchRun(context, registry, served, selection, view, options);
   const oldest = !fromNow && revision < hub.revision ? await oldestReadable(context, registry, revision) : 0;
   return { stream: (response, headers) => run.stream(response, initial, { revision, oldest }, headers) };

@@ -1,4 +1,4 @@
-import { configMaps, deployments, pods, type ConfigMap, type Pod } from '@wherry/api';
+import { configMaps, deployments, leases, pods, type ConfigMap, type Pod } from '@wherry/api';
 import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
@@ -247,4 +247,12 @@ test('a new pod gets defaults and the tolerations for unready and unreachable no
     'node.kubernetes.io/unreachable 300',
   ]);
   expect(created.status).toMatchObject({ phase: 'Pending', qosClass: 'BestEffort' });
+});
+
+test('an update creates a missing Lease, unless it has the uid of a deleted one', async () => {
+  const client = cluster.client.resource(leases);
+  const created = await client.update({ metadata: of('heartbeat'), spec: {} });
+  await client.delete('heartbeat', inDefault);
+  const { status } = await refusal(client.update(created));
+  expect(status).toMatchObject({ code: 409, message: expect.stringContaining('Precondition failed: UID') });
 });

@@ -25,6 +25,7 @@ import {
 import { findCachedObject } from '../registry/registry.ts';
 import { cacheKey, storageKey, type Served } from '../registry/served.ts';
 import { addSideEffects, noSideEffects, type SideEffects } from '../registry/strategy.ts';
+import { reportWrite } from '../request/context.ts';
 import { ensureStatus } from './empty-status.ts';
 import { initManagedFields } from './managed-fields.ts';
 import { findTemplateSources } from './template-sources.ts';
@@ -84,7 +85,7 @@ export async function createObject(
     await pauseIfBlocking();
     const entry = await tryCreate(registry, served, object, effects, options);
     if (entry) {
-      if (!options.dryRun) options.context?.trace?.wrote(entry);
+      if (!options.dryRun) reportWrite(options.context, entry);
       return entry;
     }
     const other = base ? undefined : await find(registry, served, meta.namespace ?? '', meta.name);

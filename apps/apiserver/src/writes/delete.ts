@@ -7,6 +7,7 @@ import type { DeleteOptions } from '../registry/delete-options.ts';
 import { groupResource, formatMetaTime } from '../registry/object-meta.ts';
 import { servedObject, convertEntry, type Served } from '../registry/served.ts';
 import { addSideEffects, noSideEffects } from '../registry/strategy.ts';
+import { reportWrite } from '../request/context.ts';
 import type { WriteOptions } from './write-options.ts';
 
 export interface DeletionResult {
@@ -67,7 +68,7 @@ export async function deleteObject(
           )
         : await commitPut(registry, served, key, entry, next, { effects, isBookkeeping: true });
     if (done) {
-      by.context?.trace?.wrote(done);
+      reportWrite(by.context, done);
       if (next !== undefined) return { entry: done, gone: false };
       if (served.strategy.graceSeconds === undefined) return { entry: done, gone: true };
       return { entry: await dryRunEntry(served, key, done.revision, withoutGrace(old, by.now)), gone: true };

@@ -10,6 +10,7 @@ import { groupResource, keepSystemMetadata, removeRepeatedOwners } from '../regi
 import { servedObject, convertEntry, storageKey, type Served } from '../registry/served.ts';
 import { addSideEffects, noSideEffects, type SideEffects, type Strategy } from '../registry/strategy.ts';
 import { needsReencryption } from '../storage/encryption/encrypted-storage.ts';
+import { reportWrite } from '../request/context.ts';
 import { isEvent } from './create.ts';
 import { ensureStatus } from './empty-status.ts';
 import { haveSameFieldManagers, updateManagedFields, withoutManagedFields } from './managed-fields.ts';
@@ -70,7 +71,7 @@ export async function updateObject(
     await pauseIfBlocking();
     const done = await write(registry, served, entry, object, old, options, effects);
     if (done) {
-      if (done.revision !== entry.revision) options.context?.trace?.wrote(done);
+      if (done.revision !== entry.revision) reportWrite(options.context, done);
       return done;
     }
   }

@@ -14,7 +14,7 @@ export interface WriteOptions {
   /** Adds a Warning header to the response. */
   readonly warn?: ((text: string) => void) | undefined;
   /** The request, for admission and audit; undefined for writes of the apiserver itself. */
-  readonly context?: Pick<RequestContext, 'info' | 'query' | 'signal' | 'audit' | 'trace'> | undefined;
+  readonly context?: Pick<RequestContext, 'info' | 'query' | 'signal' | 'audit' | 'trace' | 'faults'> | undefined;
 }
 
 /** The maximum length of a field manager. */

@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer, type Server } from 'node:https';
+import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { internalError, serviceUnavailable, StatusError } from '@wherry/apimachinery';
 import type { Clock } from '@wherry/client';
 import type { MetricsApi } from '@wherry/metrics-server/api';
 import type { ClusterCredentials } from '../credentials.ts';
+import { MemoryNetwork } from '../memory-network.ts';
 import type { SimulationState } from '../nodes/simulated-nodes.ts';
 import { sendLog } from './simulated-logs.ts';
 import { createMetricsApi } from './simulated-metrics.ts';
@@ -15,26 +16,35 @@ import { createMetricsApi } from './simulated-metrics.ts';
  * authorized each request.
  */
 export class NodeServer implements AsyncDisposable {
-  readonly #server: Server;
+  readonly #resources = new AsyncDisposableStack();
   readonly #clock: Clock;
   #source: { readonly state: SimulationState; readonly metrics: MetricsApi } | undefined;
+  port = 0;
 
-  private constructor({ serving, frontProxy }: ClusterCredentials, clock: Clock) {
+  constructor(clock: Clock) {
     this.#clock = clock;
+  }
+
+  readonly #handle = (request: IncomingMessage, response: ServerResponse): void => {
+    this.#answer(request, response).catch((error: unknown) => sendError(request, response, error));
+  };
+
+  async listen({ serving, frontProxy }: ClusterCredentials): Promise<void> {
     const tls = { ...serving, ca: frontProxy.ca, requestCert: true, rejectUnauthorized: true };
-    this.#server = createServer(tls, (request, response) => {
-      this.#answer(request, response).catch((error: unknown) => sendError(request, response, error));
+    const server = createServer(tls, this.#handle);
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    this.port = (server.address() as AddressInfo).port;
+    this.#resources.defer(async () => {
+      const closed = once(server.close(), 'close');
+      server.closeAllConnections();
+      await closed;
     });
   }
 
-  static async listen(credentials: ClusterCredentials, clock: Clock): Promise<NodeServer> {
-    const created = new NodeServer(credentials, clock);
-    await once(created.#server.listen(0, '127.0.0.1'), 'listening');
-    return created;
-  }
-
-  get port(): number {
-    return (this.#server.address() as AddressInfo).port;
+  listenInMemory({ nodeServer }: MemoryNetwork): void {
+    nodeServer.listen(this.#handle);
+    this.port = MemoryNetwork.nodePort;
+    this.#resources.defer(() => nodeServer.close());
   }
 
   /** Begins to answer. The apiserver needs the port before the nodes exist. */
@@ -43,9 +53,7 @@ export class NodeServer implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const closed = once(this.#server.close(), 'close');
-    this.#server.closeAllConnections();
-    await closed;
+    await this.#resources.disposeAsync();
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {

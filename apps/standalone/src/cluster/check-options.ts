@@ -45,11 +45,13 @@ const apiserverRules: Record<keyof ApiserverOptions, Rule> = {
   isSimulatedAddress: 'function',
   isStoreLeader: 'function',
   kubelet: 'object',
+  listen: 'function',
   log: 'object',
   maxMutatingRequestsInFlight: 'number',
   maxRequestsInFlight: 'number',
   metrics: 'object',
   now: 'function',
+  openBackend: 'function',
   permitPortSharing: 'boolean',
   proxyClient: 'object',
   requestTimeoutMs: 'number',
@@ -97,6 +99,7 @@ const clusterRules: Record<keyof ClusterOptions, Rule> = {
   port: 'number',
   realistic: 'boolean',
   scheduler: ['boolean', 'object'],
+  sockets: 'boolean',
   store: ['string', { path: 'string' }],
   verticalAutoscaler: ['boolean', verticalAutoscalerRules],
 };
@@ -113,6 +116,7 @@ export function checkOptions(options: ClusterOptions): void {
     throw new TypeError('the option "verticalAutoscaler" needs the option "realistic", which provides metrics');
   if (autoscaler && autoscaler !== true && !((autoscaler.recommenderInterval ?? Infinity) >= 1_000))
     throw new TypeError('the option "verticalAutoscaler.recommenderInterval" must be at least 1000 milliseconds');
+  if (options.sockets === false && options.port !== undefined) throw new TypeError('the option "port" needs sockets');
   const { store = 'memory' } = options;
   if (store !== 'memory' && typeof store?.path !== 'string')
     throw new TypeError(`the option "store" must be 'memory' or { path }, not ${inspect(store)}`);

@@ -33,6 +33,11 @@ export interface ClusterOptions {
   readonly verticalAutoscaler?: boolean | Partial<VerticalAutoscalerSettings> | undefined;
   /** HTTPS port on 127.0.0.1. Defaults to a free port. */
   readonly port?: number | undefined;
+  /**
+   * With false, the cluster opens no port and has no kubeconfig. Only a RestClient in this process can reach it, with
+   * `cluster.config` or `cluster.clientConfig()`. Defaults to true.
+   */
+  readonly sockets?: boolean | undefined;
   /** Further settings of the apiserver, such as authorizationMode and enableAdmissionPlugins. */
   readonly apiserver?: Partial<ApiserverOptions> | undefined;
   /** Logger for all components. By default, nothing is logged. */

@@ -1,5 +1,3 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { addressIn, type Families } from '../nodes/families.ts';
 import { isAlreadyExists, type KubeObject } from '@wherry/apimachinery';
@@ -9,9 +7,7 @@ import { familyOf } from '@wherry/basics';
 import { RestClient, type ClientConfig, type KubeconfigFile } from '@wherry/client';
 import { createLogger, Health, type Logger, ZPages } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
-import { issue } from '@wherry/pki';
 import { openMemoryStore, openStore, type Storage } from '@wherry/store';
-import { stringify } from 'yaml';
 import { applyAddOnObjects } from '../add-ons/add-on-objects.ts';
 import { assignLoadBalancers } from '../add-ons/load-balancers.ts';
 import { NodeServer } from '../add-ons/node-server.ts';
@@ -21,9 +17,11 @@ import { apply, type ApplyOptions } from '../kit/apply.ts';
 import type { ManifestSource } from '../kit/read-manifests.ts';
 import { waitFor, type AbsenceCondition, type WaitCondition, type WaitOptions } from '../kit/wait-for.ts';
 import { advertisedAddress, isSimulatedAddress } from '../nodes/simulated-addresses.ts';
+import { MemoryNetwork } from '../memory-network.ts';
 import { SimulatedNodes } from '../nodes/simulated-nodes.ts';
 import { SimulatedClock, type ClusterClock } from '../time/cluster-clock.ts';
 import { createClusterIdleWaiter } from '../time/cluster-idle-waiter.ts';
+import { createAccess } from './access.ts';
 import { checkOptions } from './check-options.ts';
 import {
   createCredentials,
@@ -32,7 +30,7 @@ import {
   type ClusterCredentials,
   type ComponentName,
 } from '../credentials.ts';
-import { createUserKubeconfig, kubeconfigOf, type KubeconfigUser } from './kubeconfig.ts';
+import type { KubeconfigUser } from './kubeconfig.ts';
 import type { ClusterOptions, NodeOptions } from './options.ts';
 import { prepareControllers } from './run-controllers.ts';
 import { prepareScheduler } from './run-scheduler.ts';
@@ -104,12 +102,22 @@ export async function startClusterWith(options: ClusterOptions, parts?: ClusterP
   if (parts === undefined) resources.use(storage);
   const { tokens, tokenFile } = createComponentTokens();
   const faults: ClusterFaults = new ClusterFaults((kind) => server.serves(kind));
-  const nodeServer = options.realistic ? resources.use(await NodeServer.listen(credentials, clock)) : undefined;
-  const server = await startServer(options, { credentials, storage, tokenFile, log, clock, faults, nodeServer });
+  const network = options.sockets === false ? new MemoryNetwork() : undefined;
+  const nodeServer = options.realistic ? resources.use(new NodeServer(clock)) : undefined;
+  await (network ? nodeServer?.listenInMemory(network) : nodeServer?.listen(credentials));
+  const server = await startServer(options, {
+    credentials,
+    storage,
+    tokenFile,
+    log,
+    clock,
+    faults,
+    nodeServer,
+    network,
+  });
   resources.defer(() => server.close());
-  const configOf = (component: ComponentName): ClientConfig => {
-    return { servers: [server.url], ca: credentials.servingCa, token: tokens[component] };
-  };
+  const address = network?.clientConfig ?? { servers: [server.url], ca: credentials.servingCa };
+  const configOf = (component: ComponentName): ClientConfig => ({ ...address, token: tokens[component] });
   const clientOf = (component: ComponentName): RestClient =>
     resources.use(new RestClient({ ...configOf(component), userAgent: component }));
   const componentClients = [clientOf('nodes'), clientOf('scheduler'), clientOf('controllers')] as const;
@@ -149,7 +157,7 @@ export async function startClusterWith(options: ClusterOptions, parts?: ClusterP
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => (stopped ??= activeResources.disposeAsync());
   return {
-    url: server.url,
+    url: address.servers[0]!,
     ...createAccess(configOf('admin'), credentials, activeResources),
     client,
     nodes,
@@ -161,29 +169,6 @@ export async function startClusterWith(options: ClusterOptions, parts?: ClusterP
     stop,
     [Symbol.asyncDispose]: stop,
   };
-}
-
-/** Returns the members of a cluster that give credentials to other clients. */
-function createAccess(config: ClientConfig, credentials: ClusterCredentials, resources: AsyncDisposableStack) {
-  const kubeconfig = kubeconfigOf(config);
-  const kubeconfigText = stringify(kubeconfig);
-  const clientConfig = async (user: string, groups: readonly string[] = []): Promise<ClientConfig> => {
-    const { cert, key } = await issue(credentials.clientCa, {
-      commonName: user,
-      organizations: [...groups],
-      usages: ['client'],
-    });
-    return { servers: config.servers, ca: config.ca, cert, key };
-  };
-  const kubeconfigFor = (user: KubeconfigUser): Promise<string> => createUserKubeconfig(user, clientConfig);
-  const writeKubeconfig = async (target?: string | (KubeconfigUser & { readonly path?: string | undefined })) => {
-    const [path, text] =
-      typeof target === 'object' ? [target.path, await kubeconfigFor(target)] : [target, kubeconfigText];
-    const file = path ?? join(await temporaryFolder(resources), 'kubeconfig');
-    await writeFile(file, text, { mode: 0o600 });
-    return file;
-  };
-  return { config, kubeconfig, kubeconfigText, clientConfig, kubeconfigFor, writeKubeconfig };
 }
 
 /** Loads the vertical autoscaler, and waits until it runs. */
@@ -286,6 +271,7 @@ interface ServerContext {
   readonly clock: ClusterClock;
   readonly faults: ClusterFaults;
   readonly nodeServer: NodeServer | undefined;
+  readonly network: MemoryNetwork | undefined;
 }
 
 function startServer(options: ClusterOptions, context: ServerContext): Promise<Apiserver> {
@@ -334,6 +320,7 @@ function startServer(options: ClusterOptions, context: ServerContext): Promise<A
     log,
     health: new Health(new ZPages('kube-apiserver')),
     metrics: new Registry(),
+    ...context.network?.apiserverOptions,
     ...overrides,
     disableAdmissionPlugins: [...disableAdmissionPlugins, ...withoutControllers],
     storage,
@@ -386,12 +373,6 @@ async function ensureDefaultAccount(client: RestClient): Promise<void> {
   } catch (error) {
     if (!isAlreadyExists(error)) throw error;
   }
-}
-
-async function temporaryFolder(resources: AsyncDisposableStack): Promise<string> {
-  const dir = await mkdtemp(join(tmpdir(), 'wherry-standalone-'));
-  resources.defer(() => rm(dir, { recursive: true, force: true }));
-  return dir;
 }
 
 function silentLogger(): Logger {

@@ -1,5 +1,5 @@
 import type { FaultRequest } from '@wherry/apiserver';
-import type { Fault } from './fault.ts';
+import type { Fault, FaultStage } from './fault.ts';
 import { matchesClient, matchesRequest, programOfUserAgent, type FaultTarget } from './target.ts';
 
 const defaultTimeoutMs = 30_000;
@@ -17,8 +17,6 @@ export interface InjectedFault extends Disposable {
   end(): void;
 }
 
-/** The point at which a fault applies: before a request is processed, to a whole watch, or to a single watch event. */
-export type FaultStage = 'request' | 'watch' | 'event';
 /** Selects the fault for a request or event. `subject` identifies the object. */
 export type ChooseFault = (stage: FaultStage, verb: string, subject: string) => Fault | undefined;
 
@@ -32,6 +30,7 @@ export class ActiveFault implements InjectedFault {
   readonly #otherClients = new Set<string>();
   #hasEnded = false;
   #hits = 0;
+  #matches = 0;
 
   constructor(target: FaultTarget, chooseFault: ChooseFault, onEnd: (fault: ActiveFault) => void) {
     this.target = target;
@@ -57,7 +56,7 @@ export class ActiveFault implements InjectedFault {
       return undefined;
     }
     const fault = this.#chooseFault(stage, request.info.verb, subject);
-    if (fault === undefined) return undefined;
+    if (fault === undefined || ++this.#matches <= (this.target.skip ?? 0)) return undefined;
     this.#hits++;
     for (const check of this.#waitingChecks) check();
     // A fault that delays requests until its end must be ended by the test.

@@ -21,7 +21,8 @@ export type Fault = {
   | { readonly type: 'error'; readonly error: (request: FaultRequest) => StatusError }
   /** Delays a request or watch events. Without `delayMs` the delay lasts until the fault ends. */
   | { readonly type: 'delay' | 'delay-events'; readonly delayMs: number | undefined }
-  | { readonly type: 'reset' | 'reset-after' | 'drop-events' | 'end-watch' | 'expire-watch' }
+  | { readonly type: 'old-list'; readonly revision: (newest: number) => number }
+  | { readonly type: 'reset' | 'reset-after' | 'timeout-after' | 'drop-events' | 'end-watch' | 'expire-watch' }
 );
 
 const writes: readonly FaultVerb[] = ['create', 'update', 'patch', 'delete', 'deletecollection'];
@@ -60,6 +61,25 @@ export function connectionReset({ isWritten = true }: { readonly isWritten?: boo
   return { type: isWritten ? 'reset-after' : 'reset', name: 'connectionReset', verbs: writes };
 }
 
+/** Responds with 504, although the write was done. */
+export function timeoutAfterWrite(): Fault {
+  return { type: 'timeout-after', name: 'timeoutAfterWrite', verbs: writes };
+}
+
+/**
+ * Answers a list with `resourceVersion=0` from an earlier state, like an apiserver whose cache is behind. A watch with
+ * `resourceVersion=0` starts with that state. Other requests are not affected, because they ask for a recent state.
+ */
+export function oldList(age: { readonly resourceVersion: string } | { readonly revisionsBehind: number }): Fault {
+  const [field, value] =
+    'resourceVersion' in age ? ['resourceVersion', age.resourceVersion] : ['revisionsBehind', age.revisionsBehind];
+  const count = Number(value);
+  if (!Number.isSafeInteger(count) || count < 1)
+    throw new Error(`${field} must be a whole number above 0, not ${value}`);
+  const revision = (newest: number): number => ('resourceVersion' in age ? count : Math.max(1, newest - count));
+  return { type: 'old-list', name: 'oldList', verbs: ['list', 'watch'], revision };
+}
+
 /** Delays a request before it is processed. Without a duration the delay lasts until the fault ends. */
 export function slow(delay?: Duration): Fault {
   return {
@@ -89,6 +109,15 @@ export function endedWatch(): Fault {
 /** Ends a watch with 410 Gone, so that the client must list again. */
 export function expiredWatch(): Fault {
   return { type: 'expire-watch', name: 'expiredWatch', verbs: ['watch'] };
+}
+
+/** The point at which a fault applies: before a request, to the state that it reads, to a watch, or to one event. */
+export type FaultStage = 'request' | 'list' | 'watch' | 'event';
+
+export function stageOfFault({ type }: Fault): FaultStage {
+  if (type === 'old-list') return 'list';
+  if (type === 'delay-events' || type === 'drop-events') return 'event';
+  return type === 'end-watch' || type === 'expire-watch' ? 'watch' : 'request';
 }
 
 function seconds(value: number): number {

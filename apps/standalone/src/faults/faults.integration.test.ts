@@ -11,9 +11,11 @@ import {
   expiredWatch,
   lateEvents,
   lostEvents,
+  oldList,
   serverError,
   slow,
   startCluster,
+  timeoutAfterWrite,
   tooManyRequests,
   unavailable,
   type Cluster,
@@ -161,6 +163,35 @@ test('lost events never arrive, and the client lists again when the fault ends',
   await eventually(() => expect(observeRequest).toHaveBeenCalledTimes(4));
 });
 
+test('no bookmark passes a lost event', async () => {
+  const { metadata } = await configMapsOf(operator).create(newConfigMap('passed'));
+  using _fault = cluster.faults.inject({ kind: 'ConfigMap', client: user }, lostEvents());
+  const lost = await set(cluster.client, 'passed', 'new');
+  const options = {
+    namespace,
+    resourceVersion: metadata.resourceVersion,
+    allowWatchBookmarks: true,
+    timeoutSeconds: 3,
+  };
+  const events = configMapsOf(operator).watch(options);
+  const { value: event } = await events.next();
+  await events.return();
+  expect(event?.type).toBe('BOOKMARK');
+  expect(Number(event?.object.metadata.resourceVersion)).toBeLessThan(Number(lost.metadata.resourceVersion));
+});
+
+test('an informer that starts with the newest state gets no old list', async () => {
+  await configMapsOf(operator).create(newConfigMap('newest'));
+  using _fault = cluster.faults.inject({ kind: 'ConfigMap', client: user }, oldList({ revisionsBehind: 100 }));
+  stop = new AbortController();
+  for (const startsWithNewest of [false, true]) {
+    const informer = new Informer(operator, configMaps, { namespace, startsWithNewest });
+    void informer.run(stop.signal);
+    await informer.waitForSync();
+    expect(informer.store.get('default/newest') !== undefined).toBe(startsWithNewest);
+  }
+});
+
 test('delayed events arrive in order', async () => {
   await configMapsOf(operator).create(newConfigMap('late', { value: '0' }));
   const { value, informer } = await startInformer();
@@ -256,4 +287,44 @@ test('a fault that cannot apply to any request is rejected', async () => {
   await expect(unmet.waitForHit({ timeoutMs: 10 })).rejects.toThrow(
     'the fault has happened 0 times, not 1, within 10 ms: {"client":"nobody","kind":"ConfigMap"}; other clients: operator (program)',
   );
+});
+
+test('a write is done although it is answered with 504, and skip lets earlier writes pass', async () => {
+  await configMapsOf(operator).create(newConfigMap('timeout'));
+  const fault = cluster.faults.inject({ client: user, skip: 2, times: 1 }, timeoutAfterWrite());
+  await configMapsOf(operator).get('timeout', { namespace });
+  await set(operator, 'timeout', 'first');
+  await set(operator, 'timeout', 'second');
+  expect(fault.hits).toBe(0);
+  await expect(set(operator, 'timeout', 'third')).rejects.toMatchObject({ status: { code: 504, reason: 'Timeout' } });
+  expect((await configMapsOf(operator).get('timeout', { namespace })).data).toEqual({ value: 'third' });
+  await set(operator, 'timeout', 'fourth');
+  expect(() => cluster.faults.inject({ skip: -1 }, conflict())).toThrow('skip must be a whole number from 0, not -1');
+});
+
+test('only lists and watches with resourceVersion=0 start from an old state', async () => {
+  const { metadata } = await configMapsOf(operator).create(newConfigMap('aged', { value: 'old' }));
+  await set(operator, 'aged', 'new');
+  const selection = { namespace, fieldSelector: 'metadata.name=aged' };
+  const list = (resourceVersion?: string) => configMapsOf(operator).list({ ...selection, resourceVersion });
+  using fault = cluster.faults.inject({ client: user }, oldList({ resourceVersion: metadata.resourceVersion! }));
+  expect((await list()).items).toMatchObject([{ data: { value: 'new' } }]);
+  expect(fault.hits).toBe(0);
+  expect(await list('0')).toMatchObject({
+    metadata: { resourceVersion: metadata.resourceVersion },
+    items: [{ data: { value: 'old' } }],
+  });
+  const events: unknown[] = [];
+  for await (const event of configMapsOf(operator).watch({ ...selection, resourceVersion: '0' })) {
+    if (events.push(event) === 2) break;
+  }
+  expect(events).toMatchObject([
+    { type: 'ADDED', object: { data: { value: 'old' } } },
+    { type: 'MODIFIED', object: { data: { value: 'new' } } },
+  ]);
+  fault.end();
+  cluster.faults.inject({ client: user, times: 1 }, oldList({ revisionsBehind: 1_000_000 }));
+  expect((await list('0')).items).toEqual([]);
+  expect((await list('0')).items).toHaveLength(1);
+  expect(() => oldList({ resourceVersion: 'x' })).toThrow('resourceVersion must be a whole number above 0, not x');
 });

@@ -1,9 +1,9 @@
 import { randomInt } from 'node:crypto';
-import type { FaultInjector, FaultRequest, OpenWatch, WatchFaults } from '@wherry/apiserver';
+import type { AnswerFault, FaultInjector, FaultRequest, OpenWatch, WatchFaults } from '@wherry/apiserver';
 import { pause, waitForAbort } from '@wherry/basics';
-import { ActiveFault, type InjectedFault, type FaultStage } from './active-fault.ts';
+import { ActiveFault, type InjectedFault } from './active-fault.ts';
 import { conflict, connectionReset, endedWatch, expiredWatch, lateEvents, serverError, slow } from './fault.ts';
-import type { Fault } from './fault.ts';
+import { stageOfFault, type Fault } from './fault.ts';
 import { chooseRandomFaults } from './random-faults.ts';
 import { validateFaultTarget, matchesObject, type FaultTarget } from './target.ts';
 
@@ -64,17 +64,26 @@ export class ClusterFaults implements Faults, FaultInjector {
     return Object.assign(this.#add(target, chooseRandomFaults({ seed, probability, faults })), { seed });
   }
 
-  async beforeRequest(request: FaultRequest, clientGone: AbortSignal): Promise<'reset' | 'reset-after' | undefined> {
-    let reset: 'reset' | 'reset-after' | undefined;
+  async beforeRequest(request: FaultRequest, clientGone: AbortSignal): Promise<AnswerFault | undefined> {
+    let answer: AnswerFault | undefined;
     const { group, resource, namespace, name } = request.info;
     for (const active of this.#active) {
       const fault = active.hit('request', request, `${group}/${resource}/${namespace}/${name}`);
       if (fault === undefined) continue;
       if (fault.type === 'error') throw fault.error(request);
       if (fault.type === 'delay') await delay(active, fault.delayMs, clientGone);
-      else if (fault.type === 'reset' || fault.type === 'reset-after') reset ??= fault.type;
+      else if (fault.type === 'reset' || fault.type === 'reset-after' || fault.type === 'timeout-after')
+        answer ??= fault.type;
     }
-    return reset;
+    return answer;
+  }
+
+  revisionToList(request: FaultRequest, newest: number): number {
+    for (const active of this.#active) {
+      const fault = active.hit('list', request, `${request.info.group}/${request.info.resource}`);
+      if (fault?.type === 'old-list') return fault.revision(newest);
+    }
+    return newest;
   }
 
   watchOpened(request: FaultRequest, watch: OpenWatch): WatchFaults {
@@ -143,11 +152,6 @@ const defaultRandomFaults: readonly Fault[] = [
   endedWatch(),
   expiredWatch(),
 ];
-
-function stageOfFault({ type }: Fault): FaultStage {
-  if (type === 'delay-events' || type === 'drop-events') return 'event';
-  return type === 'end-watch' || type === 'expire-watch' ? 'watch' : 'request';
-}
 
 function endWatch({ type }: Fault, watch: OpenWatch): void {
   if (type === 'expire-watch') watch.expire();

@@ -1,10 +1,8 @@
 import type { ChooseFault } from './active-fault.ts';
-import type { Fault } from './fault.ts';
+import { stageOfFault, type Fault } from './fault.ts';
 
 /** Number of request counters. Objects whose hashes collide share a counter. */
 const counterCount = 4_096;
-const watchEnds: readonly Fault['type'][] = ['end-watch', 'expire-watch'];
-const eventFaults: readonly Fault['type'][] = ['delay-events', 'drop-events', ...watchEnds];
 
 interface RandomOptions {
   readonly seed: number;
@@ -22,7 +20,8 @@ export function chooseRandomFaults({ seed, probability, faults }: RandomOptions)
     // Random faults end watches at an event. Ending them when they open would leave hardly any watch with events.
     if (stage === 'watch') return undefined;
     const possible = faults.filter((fault) => {
-      return eventFaults.includes(fault.type) === (stage === 'event') && fault.verbs.some((one) => one === verb);
+      const own = stageOfFault(fault);
+      return (own === 'watch' ? 'event' : own) === stage && fault.verbs.some((one) => one === verb);
     });
     const hash = hash32(seed, `${stage} ${verb} ${subject}`);
     const count = (counters[hash % counterCount] ??= 0);

@@ -20,6 +20,8 @@ export interface FaultTarget {
    * cluster's own components and the test itself, that is, `cluster.client` and `waitFor`.
    */
   readonly client?: string | undefined;
+  /** Number of matching requests or watch events that pass before the fault begins. */
+  readonly skip?: number | undefined;
   /** Number of requests or watch events after which the fault ends. */
   readonly times?: number | undefined;
 }
@@ -31,6 +33,7 @@ const fields: ReadonlySet<string> = new Set<keyof FaultTarget>([
   'name',
   'subresource',
   'client',
+  'skip',
   'times',
 ]);
 
@@ -45,12 +48,13 @@ export function validateFaultTarget(
   for (const field of ['kind', 'namespace', 'name', 'client'] as const) {
     if (target[field] === '') throw new Error(`${field} must not be empty`);
   }
-  const { kind, times } = target;
+  const { kind, skip = 0, times } = target;
   if (kind !== undefined && !serves(kind)) {
     throw new Error(
       `no kind ${JSON.stringify(kind)} is served: write the kind as in a manifest, and create its CustomResourceDefinition first`,
     );
   }
+  if (!Number.isInteger(skip) || skip < 0) throw new Error(`skip must be a whole number from 0, not ${skip}`);
   if (times !== undefined && !(Number.isInteger(times) && times > 0)) {
     throw new Error(`times must be a whole number above 0, not ${times}`);
   }

@@ -23,6 +23,11 @@ export interface InformerOptions<T> {
   readonly indexers?: Indexers<T> | undefined;
   /** The number of objects to list with one request. Default: 2,000. */
   readonly pageSize?: number | undefined;
+  /**
+   * Whether the first list must have all earlier writes. By default it may come from a cache that is behind, which also
+   * works while the store has no leader. Set it if an old state would make the program repeat or undo its own work.
+   */
+  readonly startsWithNewest?: boolean | undefined;
   /** Changes each object before it is stored, for example to remove unused fields. It should keep the uid. */
   readonly transform?: ((object: T) => T) | undefined;
   /**
@@ -44,6 +49,8 @@ export interface Handler<T> {
   onAdd?(object: T): void;
   onUpdate?(old: T, object: T): void;
   onDelete?(object: T): void;
+  /** Called after each list but the first. Objects that came and went since the last event have had no call at all. */
+  onRelist?(): void;
 }
 
 /** Shortest watch timeout that is requested. The actual value is random, so that watches do not all end together. */
@@ -79,6 +86,7 @@ export class Informer<T extends KubeObject> {
     this.#resource = resource;
     this.#apiVersion = apiVersionOf(resource);
     this.#options = options;
+    if (options.startsWithNewest) this.#state = { ...initialInformerState, resourceVersion: '' };
     this.#store = new ObjectStore<T>(options.indexers);
     this.store = this.#store;
   }
@@ -175,10 +183,9 @@ export class Informer<T extends KubeObject> {
       return { type: 'listFailed', failure: this.#classify(error) };
     }
     await this.#notifyAll(this.#store.replace(list.items));
-    if (!this.#hasSynced) {
-      this.#hasSynced = true;
-      this.#synced.resolve();
-    }
+    if (this.#hasSynced) for (const handler of this.#handlers) handler.onRelist?.();
+    this.#hasSynced = true;
+    this.#synced.resolve();
     return { type: 'listed', resourceVersion: list.metadata.resourceVersion };
   }
 

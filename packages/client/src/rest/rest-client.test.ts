@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { isNotFound, StatusError } from '@wherry/apimachinery';
 import { configMaps, pods } from '@wherry/api';
 import { WebSocketServer } from 'ws';
@@ -7,7 +8,7 @@ import { readBody, sendJson, startFakeServer } from '../testing/fake-server.ts';
 import { RestClient } from './rest-client.ts';
 import { ConnectionError } from '../transport/transport.ts';
 
-describe.each(['h2', 'https1', 'http1'] as const)('over %s', (protocol) => {
+describe.each(['h2', 'https1', 'http1', 'memory'] as const)('over %s', (protocol) => {
   test('sends verb, path, query and body, and parses the response', async () => {
     await using server = await startFakeServer(
       async (request, response) =>
@@ -87,6 +88,52 @@ describe.each(['h2', 'https1', 'http1'] as const)('over %s', (protocol) => {
     await eventually(() => server.requests.length > before);
     controller.abort(new Error('enough'));
     await expect(pendingRequest).rejects.toThrow('enough');
+  });
+
+  test('makes the server wait for a slow reader, and loses no byte', async () => {
+    const [chunk, count] = [Buffer.alloc(2 ** 20), 64];
+    let [written, read, maxAhead] = [0, 0, 0];
+    await using server = await startFakeServer(
+      async (_request, response) => {
+        for (; written < count; written++) if (!response.write(chunk)) await once(response, 'drain');
+        response.end();
+      },
+      { protocol },
+    );
+    await using client = new RestClient(server.config);
+    const { body } = await client.stream({ method: 'GET', path: '/long' });
+    for await (const received of body as AsyncIterable<Buffer>) {
+      read += received.length / chunk.length;
+      maxAhead = Math.max(maxAhead, written - read);
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    expect(read).toBe(count);
+    expect(maxAhead).toBeLessThan(count * 0.75);
+  });
+
+  test.each(['aborts', 'stops reading', 'closes'])('ends the response in the server if the client %s', async (way) => {
+    let isClosed = false;
+    await using server = await startFakeServer(
+      (_request, response) => {
+        response.once('close', () => (isClosed = true));
+        response.write('\n');
+      },
+      { protocol },
+    );
+    await using client = new RestClient(server.config);
+    const controller = new AbortController();
+    const { body } = await client.stream({ method: 'GET', path: '/x', signal: controller.signal });
+    if (way === 'aborts') controller.abort();
+    else if (way === 'closes') client.close();
+    else body.destroy();
+    await eventually(() => isClosed);
+  });
+
+  test('reports a write without a response as sent', async () => {
+    await using server = await startFakeServer((): void => server.dropConnections(), { protocol });
+    await using client = new RestClient(server.config);
+    await expect(client.request({ method: 'POST', path: '/w', body: {} })).rejects.toMatchObject({ sent: true });
+    expect(server.requests).toEqual(['POST /w']);
   });
 });
 

@@ -19,7 +19,7 @@ import type {
 import { ResourceClient } from './resource-client.ts';
 import { readableBody } from '../transport/readable-body.ts';
 import { responseError } from '../transport/response-error.ts';
-import { ServerPool } from '../transport/server-pool.ts';
+import { ServerPool, type Connect } from '../transport/server-pool.ts';
 import {
   ConnectionError,
   incompleteResponse,
@@ -62,7 +62,7 @@ const maxConnectionRetries = 2;
 export class RestClient implements RequestSender, AsyncDisposable {
   /** The original configuration. `useCertificate` and `useServers` do not change it. */
   readonly config: ClientConfig;
-  #tls: TlsIdentity;
+  #tls: TlsIdentity | undefined;
   readonly #credentials: Credentials;
   readonly #pool: ServerPool;
   readonly #observe: NonNullable<RestClientOptions['observe']>;
@@ -75,13 +75,10 @@ export class RestClient implements RequestSender, AsyncDisposable {
     if (servers.length === 0) throw new Error('no server is configured');
     this.config = config;
     this.#observe = options.observe ?? (() => undefined);
-    this.#tls = tlsIdentity(config);
     this.#credentials = new Credentials(config);
     this.#warn = options.warn;
     this.#verifyServer = options.verifyServer;
-    this.#pool = new ServerPool(servers, this.#tls, async (server, ...settings) =>
-      this.#verify(await connect(server, ...settings), server),
-    );
+    this.#pool = new ServerPool(servers, this.#prepareIdentity(config));
   }
 
   /**
@@ -139,9 +136,9 @@ export class RestClient implements RequestSender, AsyncDisposable {
   /** Opens a WebSocket for exec, attach or port-forward. @throws {StatusError | ConnectionError} */
   async webSocket(path: string, query: Query, protocols: readonly string[], signal?: AbortSignal): Promise<WebSocket> {
     const { openWebSocket } = await import('../transport/web-socket.ts');
-    return this.#onSeparateConnection(signal, async (server) => {
+    return this.#onSeparateConnection(signal, async (server, tls) => {
       const url = new URL(server.origin.replace(/^http/, 'ws') + pathOnServer(server, path, query));
-      return openWebSocket(url, protocols, { tls: this.#tls, headers: await this.#credentials.headers(), signal });
+      return openWebSocket(url, protocols, { tls, headers: await this.#credentials.headers(), signal });
     });
   }
 
@@ -167,10 +164,10 @@ export class RestClient implements RequestSender, AsyncDisposable {
   async upgrade(path: string, protocol: string, options: UpgradeOptions = {}): Promise<Upgraded> {
     const { openUpgrade } = await import('../transport/upgrade.ts');
     const { method, signal } = options;
-    return this.#onSeparateConnection(signal, async (server) => {
+    return this.#onSeparateConnection(signal, async (server, tls) => {
       const headers = { ...(await this.#credentials.headers()), ...options.headers };
       const url = new URL(server.origin + pathOnServer(server, path, options.query));
-      return openUpgrade(url, protocol, { tls: this.#tls, method, headers, signal });
+      return openUpgrade(url, protocol, { tls, method, headers, signal });
     });
   }
 
@@ -183,8 +180,7 @@ export class RestClient implements RequestSender, AsyncDisposable {
    * old one. @throws {Error} if certificate and key do not match; the client is unchanged then
    */
   useCertificate({ cert, key }: { readonly cert: string; readonly key: string }): void {
-    this.#tls = tlsIdentity({ ...this.config, cert, key });
-    this.#pool.useIdentity(this.#tls);
+    this.#pool.useIdentity(this.#prepareIdentity({ ...this.config, cert, key }));
   }
 
   /** Base URLs of the apiservers, in the order in which the client tries them. */
@@ -213,6 +209,14 @@ export class RestClient implements RequestSender, AsyncDisposable {
     this.close();
   }
 
+  /** Parses the certificates of a configuration, and returns the function that connects with them. */
+  #prepareIdentity(config: ClientConfig): Connect {
+    const { connect: ownConnect } = config;
+    if (ownConnect !== undefined) return async (server) => this.#verify(await ownConnect(), server);
+    const tls = (this.#tls = tlsIdentity(config));
+    return async (server, timing) => this.#verify(await connect(server, tls, timing), server);
+  }
+
   async #verify(transport: Transport, server: URL): Promise<Transport> {
     const get = async <T>(path: string, query?: Query): Promise<T> => {
       const headers = { ...(await this.#credentials.headers()), accept: 'application/json' };
@@ -238,11 +242,15 @@ export class RestClient implements RequestSender, AsyncDisposable {
   }
 
   /** Opens a separate connection to the current server, or to the next one if the current server is unreachable. */
-  async #onSeparateConnection<R>(signal: AbortSignal | undefined, open: (server: URL) => Promise<R>): Promise<R> {
+  async #onSeparateConnection<R>(
+    signal: AbortSignal | undefined,
+    open: (server: URL, tls: TlsIdentity) => Promise<R>,
+  ): Promise<R> {
+    if (this.#tls === undefined) throw new Error('a connection without sockets cannot be upgraded');
     for (let attempt = 0; ; attempt++) {
       const { transport, server } = await this.#pool.acquire(signal);
       try {
-        return await open(server);
+        return await open(server, this.#tls);
       } catch (error) {
         if (!(error instanceof ConnectionError) || error.sent || attempt >= maxConnectionRetries) throw error;
         this.#pool.discard(transport);

@@ -10,8 +10,9 @@ import { createServer as createHttpsServer } from 'node:https';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import type { ClientConfig } from '../client-config.ts';
+import { MemoryServer } from '../transport/memory-server.ts';
 
-/** An apiserver for tests, with TLS (HTTP/2 and HTTP/1.1) or plain HTTP/1.1. The test provides the request handler. */
+/** An apiserver for tests, with TLS (HTTP/2 and HTTP/1.1), plain HTTP/1.1 or no sockets. The test provides the handler. */
 export interface FakeServer extends AsyncDisposable {
   readonly config: ClientConfig;
   readonly port: number;
@@ -32,7 +33,7 @@ const pem = (name: string): string => readFileSync(fileURLToPath(new URL(`${name
 
 export async function startFakeServer(
   answer: RequestHandler,
-  options: { readonly protocol?: 'h2' | 'https1' | 'http1'; readonly port?: number } = {},
+  options: { readonly protocol?: 'h2' | 'https1' | 'http1' | 'memory'; readonly port?: number } = {},
 ): Promise<FakeServer> {
   const requests: string[] = [];
   const sessions: ServerHttp2Session[] = [];
@@ -41,6 +42,7 @@ export async function startFakeServer(
     requests.push(`${request.method} ${request.url}`);
     void answer(request, response as Response);
   };
+  if (options.protocol === 'memory') return { requests, sessions, ...listenInMemory(listener) };
   const server = create(options.protocol ?? 'h2', listener);
   server.on('session', (session: ServerHttp2Session) => sessions.push(session));
   server.on('connection', (socket: Socket) => {
@@ -60,6 +62,18 @@ export async function startFakeServer(
     for (const socket of sockets) socket.destroy();
   };
   return { config, port, requests, sessions, dropConnections, close, [Symbol.asyncDispose]: close };
+}
+
+function listenInMemory(listener: (request: Request, response: ServerResponse) => void) {
+  const server = new MemoryServer();
+  server.listen(listener);
+  const close = async (): Promise<void> => server.close();
+  const dropConnections = (): void => {
+    server.close();
+    server.listen(listener);
+  };
+  const config = { servers: ['https://memory.invalid'], connect: () => server.connect() };
+  return { config, port: 443, dropConnections, close, [Symbol.asyncDispose]: close };
 }
 
 function create(

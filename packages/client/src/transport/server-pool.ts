@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { TlsIdentity } from '../client-config.ts';
-import { connect, type ConnectTiming } from './connect.ts';
+import type { ConnectTiming } from './connect.ts';
 import { defaultLiveness } from './http2-transport.ts';
 import type { Transport } from './transport.ts';
+
+/** Opens a connection with the identity of a client. */
+export type Connect = (server: URL, timing: ConnectTiming) => Promise<Transport>;
 
 const firstRetryDelayMs = 25;
 const maxRetryDelayMs = 1_000;
@@ -19,8 +21,7 @@ const failOverTiming = { connectTimeoutMs: 2_000, liveness: { idleMs: 2_000, pin
  */
 export class ServerPool {
   #servers: readonly URL[];
-  #tls: TlsIdentity;
-  readonly #connect: typeof connect;
+  #connect: Connect;
   #index = 0;
   #current: Transport | undefined;
   #connecting: Promise<Transport> | undefined;
@@ -30,10 +31,9 @@ export class ServerPool {
   #lastFailureMs = 0;
   #closed = false;
 
-  constructor(servers: readonly URL[], tls: TlsIdentity, connectTo: typeof connect = connect) {
+  constructor(servers: readonly URL[], connect: Connect) {
     this.#servers = servers;
-    this.#tls = tls;
-    this.#connect = connectTo;
+    this.#connect = connect;
   }
 
   /** The server of the current or last connection. */
@@ -83,8 +83,8 @@ export class ServerPool {
   }
 
   /** Replaces certificate and key. New requests use a new connection to the same server. */
-  useIdentity(tls: TlsIdentity): void {
-    this.#tls = tls;
+  useIdentity(connect: Connect): void {
+    this.#connect = connect;
     if (this.#current !== undefined) this.#retire(this.#current);
   }
 
@@ -104,9 +104,9 @@ export class ServerPool {
     let failure: unknown;
     for (let tried = 0; tried < this.#servers.length && !this.#closed; tried++) {
       try {
-        const tls = this.#tls;
-        const transport = await this.#connect(this.server, tls, this.#connectTiming());
-        if (tls !== this.#tls && !this.#closed) {
+        const connect = this.#connect;
+        const transport = await connect(this.server, this.#connectTiming());
+        if (connect !== this.#connect && !this.#closed) {
           // The certificate was replaced during the handshake. Connect to the same server again.
           transport.close();
           tried--;

@@ -23,7 +23,7 @@ import type { FindCachedObject, TokenAuthenticatorResult } from './token-authent
 /** The accepted credentials. Certificates, keys and files are passed as their content, not as paths. */
 export interface AuthenticationOptions {
   readonly anonymous: boolean;
-  readonly clientCa: string;
+  readonly clientCa: string | undefined;
   readonly requestHeader: RequestHeaderOptions | undefined;
   /** The content of --token-auth-file. */
   readonly tokenFile: string | undefined;
@@ -73,7 +73,7 @@ export class Authenticator {
   readonly #now: () => number;
   readonly #tokenNow: () => number;
   readonly #frontProxy: FrontProxyAuthenticator | undefined;
-  readonly #certificates: CertificateAuthenticator;
+  readonly #certificates: CertificateAuthenticator | undefined;
   /** The authenticators for ID tokens, by the URL of their issuer. */
   #issuers: ReadonlyMap<unknown, OidcAuthenticator>;
   readonly #allowsAnonymous: (path: string) => boolean;
@@ -91,7 +91,7 @@ export class Authenticator {
     this.#now = now;
     this.#tokenNow = tokenNow;
     this.#frontProxy = options.requestHeader && new FrontProxyAuthenticator(options.requestHeader);
-    this.#certificates = new CertificateAuthenticator(options.clientCa);
+    this.#certificates = options.clientCa === undefined ? undefined : new CertificateAuthenticator(options.clientCa);
     const staticTokens =
       options.tokenFile === undefined ? undefined : new StaticTokenAuthenticator(parseTokenAuthFile(options.tokenFile));
     const accounts =
@@ -142,7 +142,7 @@ export class Authenticator {
     const now = this.#now();
     let claimed = false;
     const known =
-      this.#frontProxy?.authenticate(connection, request, now) ?? this.#certificates.authenticate(connection, now);
+      this.#frontProxy?.authenticate(connection, request, now) ?? this.#certificates?.authenticate(connection, now);
     const presented = takeBearerToken(request.headers);
     if (known !== undefined) {
       this.certificateLifetimes.observe((connection.certificate!.notAfter - now) / 1_000);

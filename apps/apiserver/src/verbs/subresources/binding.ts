@@ -3,7 +3,7 @@ import { badRequest, clone, conflict, invalid, noSuchPath, success, type FieldEr
 import { mutate, validate } from '../../admission/chain.ts';
 import type { ServerRegistry } from '../../admission/plugin.ts';
 import { parseBody } from '../../encoding/body.ts';
-import { groupResource, formatMetaTime } from '../../registry/object-meta.ts';
+import { formatMetaTime, otherUidError } from '../../registry/object-meta.ts';
 import { findServed } from '../../registry/registry.ts';
 import { cacheKey, type Served } from '../../registry/served.ts';
 import { jsonAnswer, type Answer, type RequestContext } from '../../request/context.ts';
@@ -52,8 +52,7 @@ async function assign(
   const options = { ...writeOptionsOf(context), subresource: 'binding', raw: true };
   await updateObject(registry, served, cacheKey(served, namespace, name), name, options, (old) => {
     if ((meta.uid ?? '') !== '' && meta.uid !== old.metadata.uid) {
-      const why = `Precondition failed: UID in precondition: ${meta.uid}, UID in object meta: ${old.metadata.uid ?? ''}`;
-      throw conflict(groupResource(served), name, why);
+      throw otherUidError(served, name, meta.uid, old.metadata.uid);
     }
     return bound(clone(old) as Pod, binding, context.now);
   });

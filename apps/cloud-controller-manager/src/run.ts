@@ -67,8 +67,16 @@ export async function runNodeAndServiceControllers(
   const onChange = (): void => listeners.forEach((listener) => listener());
   const onError = (resource: string) => (error: unknown, delayMs: number) =>
     log.warn({ err: error, resource, delayMs }, 'list or watch failed');
-  const services = new Informer<Service>(client, serviceResource, { transform: slim, onError: onError('services') });
-  const nodes = new Informer<Node>(client, nodeResource, { transform: slim, onError: onError('nodes') });
+  const services = new Informer<Service>(client, serviceResource, {
+    startsWithNewest: true,
+    transform: slim,
+    onError: onError('services'),
+  });
+  const nodes = new Informer<Node>(client, nodeResource, {
+    startsWithNewest: true,
+    transform: slim,
+    onError: onError('nodes'),
+  });
   services.addHandler({
     onAdd: onChange,
     onUpdate: (old, service) => hasServiceChanged(old, service) && onChange(),

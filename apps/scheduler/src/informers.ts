@@ -8,19 +8,35 @@ import {
   replicationControllers,
   services,
   statefulSets,
+  type Pod,
   type Resource,
 } from '@wherry/api';
 import { dropManagedFields } from '@wherry/apimachinery/metadata-fields';
-import { Informer, keyOf, type Handler, type InformerOptions, type RestClient } from '@wherry/client';
+import { pause } from '@wherry/basics';
+import {
+  defaultPageSize,
+  Informer,
+  keyOf,
+  listInPages,
+  type Handler,
+  type InformerOptions,
+  type RestClient,
+} from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import type { ClusterStorage } from './binding/cluster-storage.ts';
 import type { WorkloadController } from './state/workload-selectors.ts';
 import type { Scheduler } from './scheduler.ts';
 
+const activePods = { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' };
+const catchUpPollMs = 200;
+const catchUpRetryMs = 2_000;
+
 export interface SchedulerInformers {
   readonly hasSynced: boolean;
   run(signal: AbortSignal): Promise<void>;
   waitForSync(signal: AbortSignal): Promise<void>;
+  /** Waits for the bindings of the last leader. The watch of a standby can be far behind, as after a lost connection. */
+  catchUp(signal: AbortSignal): Promise<void>;
 }
 
 /**
@@ -39,7 +55,7 @@ export function createSchedulerInformers(
     handler: Handler<T>,
     options: InformerOptions<T> = {},
   ): Informer<T> => {
-    const common = { transform: dropManagedFields, sharesEqualParts: true, onError };
+    const common = { transform: dropManagedFields, sharesEqualParts: true, startsWithNewest: true, onError };
     const informer = new Informer(client, resource, { ...common, ...options });
     informer.addHandler(handler);
     return informer;
@@ -62,21 +78,14 @@ export function createSchedulerInformers(
       (controller) => workloads.removeController(controller),
       { transform: onlySelector },
     );
+  const podInformer = follow(pods, podHandler(scheduler), activePods);
   const informers = [
     follow(nodes, {
       onAdd: (node) => scheduler.setNode(undefined, node),
       onUpdate: (old, node) => scheduler.setNode(old, node),
       onDelete: (node) => scheduler.removeNode(node),
     }),
-    follow(
-      pods,
-      {
-        onAdd: (pod) => scheduler.setPod(undefined, pod),
-        onUpdate: (old, pod) => scheduler.setPod(old, pod),
-        onDelete: (pod) => scheduler.removePod(pod),
-      },
-      { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' },
-    ),
+    podInformer,
     keep(
       namespaces,
       ({ metadata }) => state.namespaces.set(metadata.name, metadata.labels),
@@ -102,6 +111,7 @@ export function createSchedulerInformers(
     get hasSynced() {
       return informers.every((informer) => informer.hasSynced);
     },
+    catchUp: (signal) => catchUp(client, podInformer, log, signal),
     async run(signal) {
       await Promise.all(informers.map((informer) => informer.run(signal)));
     },
@@ -109,6 +119,32 @@ export function createSchedulerInformers(
       await Promise.all(informers.map((informer) => informer.waitForSync(signal)));
     },
   };
+}
+
+function podHandler(scheduler: Scheduler): Handler<Pod> {
+  return {
+    onAdd: (pod) => scheduler.setPod(undefined, pod),
+    onUpdate: (old, pod) => scheduler.setPod(old, pod),
+    onDelete: (pod) => scheduler.removePod(pod),
+  };
+}
+
+/** Waits for the newest version of any pod. The version of the list itself would arrive only with the next bookmark. */
+async function catchUp(client: RestClient, informer: Informer<Pod>, log: Logger, signal: AbortSignal): Promise<void> {
+  const options = { ...activePods, metadataOnly: true, limit: defaultPageSize, signal };
+  const onlyVersion = ({ metadata: { name, resourceVersion } }: Pod) =>
+    ({ metadata: { name, resourceVersion } }) as Pod;
+  while (!signal.aborted) {
+    try {
+      const { items } = await listInPages(client.resource(pods), options, onlyVersion);
+      const newest = items.reduce((max, { metadata }) => Math.max(max, Number(metadata.resourceVersion)), 0);
+      while (!signal.aborted && Number(informer.lastResourceVersion) < newest) await pause(catchUpPollMs, signal);
+      return;
+    } catch (error) {
+      if (!signal.aborted) log.warn({ err: error }, 'pods not listed');
+      await pause(catchUpRetryMs, signal);
+    }
+  }
 }
 
 function onlySelector<T extends WorkloadController>(controller: T): T {

@@ -13,15 +13,26 @@ import { ThrottledClient } from './throttled-client.ts';
 
 /** Runs the scheduler daemon until the signal aborts. Only the leader schedules pods. */
 export async function runScheduler(context: DaemonContext<typeof table>): Promise<void> {
-  const { flags, log, signal, health, metrics } = context;
+  const { flags, log, signal, metrics } = context;
   const configuration = (context.configuration ?? defaultConfiguration) as SchedulerConfiguration;
-  const { requestLimit, delayCacheUntilActive } = configuration;
+  const { requestLimit } = configuration;
   const clientOptions = { observe: requestMetrics(metrics) };
   await using client =
     requestLimit === undefined
       ? new RestClient(clientConfig(flags), clientOptions)
       : new ThrottledClient(clientConfig(flags), clientOptions, requestLimit);
   void followServers(client, { kubeconfig: flags.kubeconfig, signal, log });
+  await runSchedulerWith(context, client, configuration);
+}
+
+/** Runs the scheduler with a client that the caller closes. */
+export async function runSchedulerWith(
+  context: DaemonContext<typeof table>,
+  client: RestClient,
+  configuration: SchedulerConfiguration,
+): Promise<void> {
+  const { flags, log, signal, health, metrics } = context;
+  const { delayCacheUntilActive } = configuration;
   const { scheduler, informers, close } = await createScheduler({ client, configuration, metrics, log, signal });
   // A standby without caches is ready.
   let isWatching = !(delayCacheUntilActive && flags.leaderElect);
@@ -39,7 +50,7 @@ export async function runScheduler(context: DaemonContext<typeof table>): Promis
   const leading = lead(context, client, async (leader) => {
     isWatching = true;
     elected.resolve();
-    await informers.waitForSync(leader);
+    await (informers.hasSynced ? informers.catchUp(leader) : informers.waitForSync(leader));
     log.info('scheduling');
     await scheduler.run(leader);
   });

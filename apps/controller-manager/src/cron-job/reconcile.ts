@@ -112,7 +112,8 @@ function activeJobs({ cronJob, jobs }: CronJobView, say: Say): Job[] {
     else say('Warning', 'UnexpectedJob', `Saw a job that the controller did not create or forgot: ${name}`);
   }
   for (const { name = '' } of listed.values()) say('Normal', 'MissingJob', `Active job went missing: ${name}`);
-  return active;
+  // The order of the cache changes with each update of a job, and would cause needless writes of the status.
+  return active.sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
 }
 
 interface Beginning {

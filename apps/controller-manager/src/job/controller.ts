@@ -39,20 +39,14 @@ function isManagedElsewhere({ spec }: Job): boolean {
 }
 
 /**
- * Returns the queue keys after a change of a job. For a finished or deleted job, these include its pods that still have
- * the tracking finalizer.
+ * Returns the queue keys after a change of a job. For a finished or deleted job, these include the pods that still have
+ * the tracking finalizer: its own, and those that it could have adopted.
  */
 function wakesOfJob(old: Job | undefined, job: Job | undefined, cache: Cache): string[] {
   const one = job ?? old;
   if (one === undefined) return [];
   if (job !== undefined && finishedCondition(job) === undefined) return [keyOf(job)];
-  return [
-    keyOf(one),
-    ...cache
-      .byIndex(pods, 'owner', one.metadata.uid ?? '')
-      .filter(hasTrackingFinalizer)
-      .map(strayKey),
-  ];
+  return [keyOf(one), ...controlledOrMatchingObjects(one, pods, cache).filter(hasTrackingFinalizer).map(strayKey)];
 }
 
 function wakesOfPod(pod: Pod, cache: Cache): string[] {
@@ -73,7 +67,10 @@ function strayKey(pod: Pod): string {
 function strayView(pod: Pod | undefined, cache: Cache): UncountedPodView | undefined {
   if (pod === undefined || !hasTrackingFinalizer(pod)) return undefined;
   const owner = controllerOf(pod);
-  if (owner === undefined) return jobsSelecting(pod, cache).length > 0 ? undefined : { stray: pod, gone: undefined };
+  if (owner === undefined) {
+    const isAdoptable = pod.metadata.deletionTimestamp === undefined && jobsSelecting(pod, cache).length > 0;
+    return isAdoptable ? undefined : { stray: pod, gone: undefined };
+  }
   if (owner.kind !== 'Job' || !owner.apiVersion.startsWith('batch/')) return undefined;
   const job = cache.get(jobs, `${pod.metadata.namespace ?? ''}/${owner.name}`);
   if (job?.metadata.uid !== owner.uid) return { stray: pod, gone: owner };

@@ -31,13 +31,19 @@ export function localPathProvisioner(): Controller<VolumeProvisioningView | Loca
     inputs: [
       objectInput(persistentVolumeClaims, (claim) => [keyOf(claim)]),
       objectInput(persistentVolumes, (volume) => [volume.metadata.name]),
-      changeInput(nodes, (old, node, cache) => (node === undefined ? volumesOn(old, cache) : removals(node))),
+      changeInput(nodes, (old, node, cache) =>
+        node === undefined ? volumesOn(old, cache) : [old, node].flatMap(removals),
+      ),
       changeInput(pods, (old, pod, cache) =>
         pod !== undefined && hasStarted(pod) && !hasStarted(old) ? volumesOf(pod, cache) : [],
       ),
       changeInput(storageClasses, () => []),
     ],
-    outputs: { persistentvolumes: ['create', 'update', 'patch', 'delete'], nodes: ['patch'] },
+    outputs: {
+      persistentvolumes: ['create', 'update', 'patch', 'delete'],
+      persistentvolumeclaims: ['update'],
+      nodes: ['patch'],
+    },
     async view(key, { cache, live }) {
       if (!key.includes('/')) {
         const volume = cache.get(persistentVolumes, key);
@@ -92,8 +98,8 @@ function volumesOn(node: Node | undefined, cache: Cache): string[] {
 }
 
 /** Returns the names of the volumes whose directories the kubelet of this node was asked to delete. */
-function removals({ metadata }: Node): string[] {
-  const keys = Object.keys(metadata.annotations ?? {}).filter((key) =>
+function removals(node: Node | undefined): string[] {
+  const keys = Object.keys(node?.metadata.annotations ?? {}).filter((key) =>
     key.startsWith(localPath.removalAnnotationPrefix),
   );
   return keys.map((key) => key.slice(localPath.removalAnnotationPrefix.length));

@@ -34,6 +34,7 @@ const hostname = 'kubernetes.io/hostname';
  */
 export function reconcileClaim({ claim, storageClass, node }: VolumeProvisioningView): Plan {
   const { metadata, spec } = claim;
+  if (node === undefined && storageClass.volumeBindingMode === 'WaitForFirstConsumer') return askForAnotherNode(claim);
   const nodePath = storageClass.parameters?.['nodePath'] ?? defaultNodePath;
   const problem = problemOf(claim, nodePath, node);
   if (problem !== undefined) {
@@ -71,6 +72,13 @@ export function reconcileClaim({ claim, storageClass, node }: VolumeProvisioning
   if (!spec.volumeAttributesClassName) return { create };
   const message = `${localPath.provisioner} does not apply the VolumeAttributesClass "${spec.volumeAttributesClassName}"`;
   return { create, events: [{ about: claim, type: 'Warning', reason: 'VolumeModifyFailed', message }] };
+}
+
+/** The selected node was deleted. Without its annotation, the scheduler chooses again, as for upstream's provisioners. */
+function askForAnotherNode(claim: PersistentVolumeClaim): Plan {
+  const { [volumeAnnotations.selectedNode]: selected, ...annotations } = claim.metadata.annotations ?? {};
+  const object = { ...claim, metadata: { ...claim.metadata, annotations } };
+  return selected === undefined ? {} : { update: [{ resource: 'persistentvolumeclaims', object }] };
 }
 
 function problemOf({ spec }: PersistentVolumeClaim, nodePath: string, node: Node | undefined): string | undefined {

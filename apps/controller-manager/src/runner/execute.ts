@@ -106,6 +106,8 @@ export class PlanExecution {
       try {
         this.#wrote(name, await this.#options.client.resource(resource).patch(step.name, step.patch, options));
       } catch (error) {
+        const object = { metadata: { namespace, name: step.name } };
+        if (isUnknownOutcome(error)) this.#unconfirmed.unread.add({ resource: name, object });
         if (!isNotFound(error)) throw error;
         this.#options.expectations.deleted(this.#key, name, objectKey(namespace, step.name), uid, this.#options.now());
       }
@@ -131,7 +133,7 @@ export class PlanExecution {
       try {
         created = await client.resource(resource).create(object, { signal: this.#signal });
       } catch (error) {
-        if (isUnknownOutcome(error)) this.#unconfirmed.created(step, undefined, now());
+        if (isUnknownOutcome(error)) this.#unconfirmed.mayHaveCreated(step, now());
         if (isAlreadyExists(error) && this.#unconfirmed.isRepeated(step))
           created = await live.get(resource, namespace, objectName);
         if (created === undefined) {
@@ -153,6 +155,7 @@ export class PlanExecution {
         this.#wrote(name, await client.update(this.#current(object), { signal: this.#signal }));
       } catch (error) {
         if (isNamespaceTerminating(error)) return;
+        if (isUnknownOutcome(error)) this.#unconfirmed.unread.add(step);
         throw error;
       }
       this.#announce(announce, object.metadata.name);

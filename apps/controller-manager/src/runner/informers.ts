@@ -33,6 +33,7 @@ export class Informers implements Cache {
     const informer = new Informer<KubeObject>(this.#options.client, resource, {
       indexers: indexersOf(resource),
       transform: reductionOf(resource),
+      startsWithNewest: true,
       sharesEqualParts: true,
       onError: (error, delayMs) => this.#options.onError(name, error, delayMs),
     });

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import { keyOf, runWorkers, WorkQueue, type Clock, type QueueObserver, type RestClient } from '@wherry/client';
@@ -5,7 +6,7 @@ import type { Controller, DiscoveredResources, ControllerInput, LiveReader } fro
 import { PlanExecution, isConflictError, StepError, type ExecutorOptions } from './execute.ts';
 import { Expectations, type CachedState } from './expectations.ts';
 import type { Informers } from './informers.ts';
-import type { StepFailure, Plan, PlannedEvent } from './plan.ts';
+import type { StepFailure, Plan, PlannedEvent, UpdateStep } from './plan.ts';
 import { resourceName } from './resource-name.ts';
 import { CreationPace } from './creation-pace.ts';
 import { UnconfirmedWritesByKey, type UnconfirmedWrites } from './unconfirmed-writes.ts';
@@ -29,6 +30,15 @@ export interface RunnerOptions {
  */
 const expectationPollMs = 1_000;
 
+/**
+ * The key that wakes all others, after a new list. A key may have created or read an object that was deleted before the
+ * cache had it, and no event reports that deletion. No name of an object can contain a percent sign.
+ */
+const allKeys = '%all';
+/** Informers usually list again together, and need only one pass. */
+const relistDelayMs = 1_000;
+const objectsPerTurn = 1_000;
+
 interface RoundResult {
   readonly requeueAfterMs?: number | undefined;
 }
@@ -47,6 +57,7 @@ export class ControllerRunner {
   readonly #expectations: Expectations;
   readonly #pace = new CreationPace();
   readonly #executor: ExecutorOptions;
+  readonly #inputs: ControllerInput[] = [];
   readonly #watched = new Set<string>();
 
   constructor(controller: Controller, options: RunnerOptions) {
@@ -87,20 +98,13 @@ export class ControllerRunner {
     }
   }
 
-  watch({ resource, wakes }: ControllerInput): void {
-    const { informers } = this.#options;
-    const wake = (old: KubeObject | undefined, object: KubeObject | undefined): void => {
-      try {
-        for (const key of wakes(old, object, informers)) this.wake(key);
-      } catch (error) {
-        // The exception would end the informer, and so one object would stop all controllers.
-        this.#options.onError(this.controller.name, keyOf((object ?? old) as KubeObject), error);
-      }
-    };
-    informers.addHandler(resource, {
-      onAdd: (object) => wake(undefined, object),
-      onUpdate: (old, object) => wake(old, object),
-      onDelete: (object) => wake(object, undefined),
+  watch(input: ControllerInput): void {
+    this.#inputs.push(input);
+    this.#options.informers.addHandler(input.resource, {
+      onAdd: (object) => this.#wakeFor(input, undefined, object),
+      onUpdate: (old, object) => this.#wakeFor(input, old, object),
+      onDelete: (object) => this.#wakeFor(input, object, undefined),
+      onRelist: () => this.#queue.addAfter(allKeys, relistDelayMs),
     });
   }
 
@@ -121,16 +125,49 @@ export class ControllerRunner {
     }
   }
 
+  #wakeFor({ wakes }: ControllerInput, old: KubeObject | undefined, object: KubeObject | undefined): void {
+    try {
+      for (const key of wakes(old, object, this.#options.informers)) this.wake(key);
+    } catch (error) {
+      // The exception would end the informer, and so one object would stop all controllers.
+      this.#options.onError(this.controller.name, keyOf((object ?? old) as KubeObject), error);
+    }
+  }
+
+  /** Wakes the same keys as a start of the controller. */
+  async #wakeAll(): Promise<RoundResult> {
+    let count = 0;
+    for (const input of this.#inputs) {
+      for (const object of this.#options.informers.list(input.resource)) {
+        if (++count % objectsPerTurn === 0) await setImmediate();
+        this.#wakeFor(input, undefined, object);
+      }
+    }
+    return {};
+  }
+
   async #process(key: string, signal: AbortSignal): Promise<RoundResult> {
+    if (key === allKeys) return this.#wakeAll();
     const { clock } = this.#options;
-    if (!this.#expectations.satisfied(key, clock.epochMs())) return { requeueAfterMs: expectationPollMs };
     const unconfirmed = this.#unconfirmed.take(key);
     try {
+      for (const step of unconfirmed.unread) {
+        await this.#expectStored(key, step);
+        unconfirmed.unread.delete(step);
+      }
+      if (!this.#expectations.satisfied(key, clock.epochMs())) return { requeueAfterMs: expectationPollMs };
       unconfirmed.confirm(this.#cached, clock.epochMs());
       return await this.#reconcile(key, unconfirmed, signal);
     } finally {
       this.#unconfirmed.keep(key, unconfirmed, clock.epochMs());
     }
+  }
+
+  /** Makes the key wait until the cache has the stored version of an object, which its write may have changed. */
+  async #expectStored(key: string, { resource, object: { metadata } }: UpdateStep): Promise<void> {
+    const { live, resources, clock } = this.#options;
+    const stored = await live.get(resources.get(resource)!, metadata.namespace, metadata.name);
+    this.#expectations.wrote(key, resource, stored?.metadata.resourceVersion, clock.epochMs());
   }
 
   async #reconcile(key: string, unconfirmed: UnconfirmedWrites, signal: AbortSignal): Promise<RoundResult> {

@@ -1,7 +1,7 @@
 import { generateName } from '@wherry/basics';
 import { keyOf } from '@wherry/client';
 import type { CachedState } from './expectations.ts';
-import type { CreateStep, DeleteStep, Plan } from './plan.ts';
+import type { CreateStep, DeleteStep, Plan, UpdateStep } from './plan.ts';
 
 /** Time in which a write with an unknown outcome may still be committed. It is the apiserver's request timeout. */
 const lateCommitMs = 60_000;
@@ -21,14 +21,17 @@ interface Creation {
 /**
  * The creations and deletions of one key that the caches do not show yet. After a lost connection, a timeout or a
  * server error, a write may be committed at any time, so no read can tell its outcome. Instead, the next plan is
- * changed so that it collides with that write. Updates need no such help, because they contain a resource version.
+ * changed so that it collides with that write. A write to an object with a fixed name collides anyway, but the next plan
+ * may depend on it, so the runner reads that object first.
  */
 export class UnconfirmedWrites {
+  /** The steps whose objects must be read before the next plan. */
+  readonly unread = new Set<UpdateStep>();
   readonly #creations = new Map<string, Creation>();
   readonly #deletions = new Map<string | undefined, { readonly step: DeleteStep; readonly untilMs: number }>();
 
   get isEmpty(): boolean {
-    return this.#creations.size + this.#deletions.size === 0;
+    return this.#creations.size + this.#deletions.size + this.unread.size === 0;
   }
 
   /** Removes the writes that the caches show. Must be called before the view is read, so that the view has them too. */
@@ -91,6 +94,12 @@ export class UnconfirmedWrites {
     if (creation === undefined) return;
     creation.sentAtMs = nowMs;
     if (resourceVersion !== undefined) creation.version = Number(resourceVersion);
+  }
+
+  /** Records a creation with an unknown outcome. */
+  mayHaveCreated(step: CreateStep, nowMs: number): void {
+    if (this.#creations.has(idOf(step))) this.created(step, undefined, nowMs);
+    else this.unread.add(step);
   }
 
   /** Records a deletion with an unknown outcome. Only pods are chosen by a rank that changes between plans. */

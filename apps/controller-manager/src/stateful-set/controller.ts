@@ -4,11 +4,12 @@ import {
   pods,
   statefulSets,
   type PersistentVolumeClaim,
+  type Pod,
 } from '@wherry/api';
 import { keyOf } from '@wherry/client';
 import { readRevisions } from '../controller-revision/read.ts';
 import { controlledOrMatchingObjects, ownerKeysOf } from '../ownership/candidates.ts';
-import { objectInput, type Cache, type Controller } from '../runner/controller.ts';
+import { changeInput, objectInput, type Cache, type Controller } from '../runner/controller.ts';
 import { reconcileStatefulSet, type StatefulSetView } from './reconcile.ts';
 import type { BackOffMemory } from '../ownership/back-off.ts';
 
@@ -20,6 +21,7 @@ export function statefulSetController(workers: number): Controller<StatefulSetVi
     inputs: [
       objectInput(statefulSets, (set) => [keyOf(set)]),
       objectInput(pods, (pod, cache) => ownerKeysOf(statefulSets, pod, cache)),
+      changeInput(pods, (old, pod, cache) => (old !== undefined && pod === undefined ? setsOfName(old, cache) : [])),
       objectInput(controllerRevisions, (revision, cache) => ownerKeysOf(statefulSets, revision, cache)),
       objectInput(persistentVolumeClaims, setsOfClaim),
     ],
@@ -46,6 +48,12 @@ export function statefulSetController(workers: number): Controller<StatefulSetVi
     },
     reconcile: reconcileStatefulSet,
   };
+}
+
+/** Returns the StatefulSet that may wait for the name of a pod, although the pod does not belong to it. */
+function setsOfName(pod: Pod, cache: Cache): string[] {
+  const key = keyOf(pod).replace(/-\d+$/, '');
+  return cache.get(statefulSets, key) === undefined ? [] : [key];
 }
 
 /**

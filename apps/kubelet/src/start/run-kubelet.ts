@@ -295,7 +295,7 @@ function createNodeInformer(
 
 /** Creates the informer that passes the pods of this node to the pod manager. Mirror pods are never run. */
 function createPodInformer(client: RestClient, nodeName: string, { manager, mirrors }: NodePods): Informer<Pod> {
-  const informer = new Informer(client, pods, { fieldSelector: `spec.nodeName=${nodeName}` });
+  const informer = new Informer(client, pods, { fieldSelector: `spec.nodeName=${nodeName}`, startsWithNewest: true });
   const receiver = (pod: Pod) => (isMirrorPod(pod) ? mirrors : manager);
   informer.addHandler({
     onAdd: (pod) => receiver(pod).set(pod),

@@ -42,7 +42,7 @@ export class ClusterStorage implements VolumeStorage {
       for (const listener of this.#listeners) listener(claim);
     };
     const informer = <T extends KubeObject>(resource: Resource<T>, indexers: Indexers<T> = {}): Informer<T> => {
-      const one = new Informer(client, resource, { indexers, onError });
+      const one = new Informer(client, resource, { indexers, startsWithNewest: true, onError });
       const changed = (object: T): void =>
         notify(resource.kind === 'PersistentVolumeClaim' ? keyOf(object) : undefined);
       one.addHandler({ onAdd: changed, onUpdate: (_, object) => changed(object), onDelete: changed });
@@ -56,6 +56,7 @@ export class ClusterStorage implements VolumeStorage {
     this.#capacities = informer(csiStorageCapacities, { topology: (capacity) => [topologyKeyOf(capacity)] });
     this.#attachments = new Informer(client, volumeAttachments, {
       indexers: { node: ({ spec }) => [spec.nodeName] },
+      startsWithNewest: true,
       onError,
     });
     // Only the end of an attachment can make room for a pod.

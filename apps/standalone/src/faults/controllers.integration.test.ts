@@ -1,6 +1,20 @@
 import { setImmediate } from 'node:timers/promises';
+import { createLogger } from '@wherry/daemon';
+import { Registry } from '@wherry/daemon/metrics';
+import { createScheduler, readConfiguration } from '@wherry/scheduler';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { cronJobs, deployments, jobs, nodes, pods, replicaSets, type Pod } from '@wherry/api';
+import {
+  cronJobs,
+  deployments,
+  endpoints,
+  jobs,
+  localPath,
+  nodes,
+  persistentVolumeClaims,
+  pods,
+  replicaSets,
+  type Pod,
+} from '@wherry/api';
 import { internalError, timeout, type KubeObject } from '@wherry/apimachinery';
 import { ConnectionError, RestClient, type RestRequest } from '@wherry/client';
 import { eventually } from '../../../../test/harness/wait.ts';
@@ -81,6 +95,17 @@ describe('an object that is replaced while the watch is broken', () => {
     const areOld = async () => (await listPods()).map((pod) => pod.metadata.uid === old?.metadata.uid);
     await eventually(async () => expect(await areOld()).toEqual([false]));
   });
+});
+
+test('an object that is created and deleted while the watch is broken is created again', async () => {
+  const lost = cluster.faults.inject({ client: controllers, kind: 'Endpoints' }, lostEvents());
+  await cluster.apply(manifest('v1', 'Service', { selector: labels, ports: [{ port: 80 }] }));
+  const first = await cluster.waitFor(endpoints, metadata, (found) => found !== undefined);
+  await cluster.client.resource(endpoints).delete('web', { namespace });
+  await lost.waitForHit({ times: 2 });
+  lost.end();
+  const second = await cluster.waitFor(endpoints, metadata, (found) => found !== undefined);
+  expect(second.metadata.uid).not.toBe(first.metadata.uid);
 });
 
 describe('a creation with an unknown outcome', () => {
@@ -164,4 +189,115 @@ test('a binding that is committed late does not overbook its node', async () => 
   await create('second');
   await cluster.clock.advance('1m');
   expect(bound).toHaveLength(1);
+});
+
+test('a rollout keeps to its surge after a lost answer, while the watch is late', async () => {
+  const target = { client: controllers, kind: 'ReplicaSet' };
+  const late = cluster.faults.inject(target, lateEvents());
+  const lost = cluster.faults.inject({ ...target, verb: 'create', times: 1 }, connectionReset());
+  const spec = { ...selected, replicas: 4 };
+  await cluster.apply(manifest('apps/v1', 'Deployment', spec));
+  await lost.waitForHit();
+  const template = { ...selected.template, spec: { containers: [{ name: 'c', image: 'new' }] } };
+  await cluster.apply(manifest('apps/v1', 'Deployment', { ...spec, template }));
+  const sizesLater = async () => {
+    await cluster.clock.advance('5s');
+    return (await cluster.client.resource(replicaSets).list()).items
+      .map((set) => set.spec.replicas!)
+      .sort((a, b) => a - b);
+  };
+  expect(await sizesLater()).toEqual([4]);
+  late.end();
+  expect(await sizesLater()).toEqual([0, 4]);
+});
+
+test('an orphan loses its finalizer when the Job that could have adopted it is gone', async () => {
+  const job = manifest('batch/v1', 'Job', {
+    ...selected,
+    manualSelector: true,
+    suspend: true,
+    template: { ...jobSpec.template, metadata: { labels } },
+  });
+  await cluster.apply({ ...job, metadata: { ...metadata, finalizers: ['example.com/hold'] } });
+  await cluster.client.resource(jobs).delete('web', { namespace, propagationPolicy: 'Background' });
+  const finalizers = ['batch.kubernetes.io/job-tracking'];
+  await cluster.client.resource(pods).create({ metadata: { ...metadata, labels, finalizers }, spec: { containers } });
+  await cluster.clock.advance('5s');
+  await cluster.client.resource(jobs).patch('web', { metadata: { finalizers: null } }, { type: 'merge', namespace });
+  await cluster.clock.advance('5s');
+  expect((await listPods()).map((pod) => pod.metadata.finalizers)).toEqual([undefined]);
+});
+
+test('a standby scheduler with a late watch catches up with the bindings of the leader', async () => {
+  const [stop, listed] = [new AbortController(), vi.fn()];
+  const { signal } = stop;
+  await using client = new RestClient({ ...cluster.config, userAgent: 'standby' }, { observe: listed });
+  const { configuration } = readConfiguration(
+    { apiVersion: 'kubescheduler.config.k8s.io/v1', kind: 'KubeSchedulerConfiguration' },
+    '/',
+  );
+  const { scheduler, informers } = await createScheduler({
+    client,
+    configuration,
+    metrics: new Registry(),
+    log: createLogger('standby'),
+    signal,
+  });
+  const running = informers.run(signal);
+  await informers.waitForSync(signal);
+  const late = cluster.faults.inject({ client: 'standby', kind: 'Pod' }, lateEvents());
+  await cluster.client.resource(pods).create({ metadata, spec: { containers } });
+  await cluster.clock.advance('1s');
+  listed.mockClear();
+  const knowsPod = informers.catchUp(signal).then(() => scheduler.state.isPlaced('default/web'));
+  await eventually(() => expect(listed).toHaveBeenCalled());
+  await cluster.clock.advance('1s');
+  late.end();
+  expect(await knowsPod).toBe(true);
+  stop.abort();
+  await running;
+});
+
+test('a local claim gets another node if the selected one was deleted', async () => {
+  const storageClass = { provisioner: localPath.provisioner, volumeBindingMode: 'WaitForFirstConsumer' };
+  await cluster.apply({
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name: 'local' },
+    ...storageClass,
+  });
+  const spec = {
+    storageClassName: 'local',
+    accessModes: ['ReadWriteOnce'],
+    resources: { requests: { storage: '1Gi' } },
+  };
+  const annotations = { 'volume.kubernetes.io/selected-node': 'deleted' };
+  await cluster.client.resource(persistentVolumeClaims).create({ metadata: { ...metadata, annotations }, spec });
+  await cluster.apply(
+    manifest('v1', 'Pod', { containers, volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'web' } }] }),
+  );
+  await cluster.clock.advance('1m');
+  expect((await listPods()).map(({ status }) => status?.phase)).toEqual(['Running']);
+});
+
+test('a change of a running Job does not reorder the status of its CronJob', async () => {
+  await cluster.apply(
+    manifest('batch/v1', 'CronJob', { schedule: '@every 5m', jobTemplate: { spec: { ...jobSpec, suspend: true } } }),
+  );
+  await cluster.clock.advance('11m');
+  const active = async () => (await cluster.client.resource(cronJobs).get('web', { namespace })).status!.active!;
+  const before = await active();
+  expect(before).toHaveLength(2);
+  await cluster.client.resource(jobs).patch(before[0]!.name!, { metadata: { labels } }, { type: 'merge', namespace });
+  await cluster.clock.advance('1s');
+  expect(await active()).toEqual(before);
+});
+
+test('a StatefulSet creates its pod as soon as a foreign pod frees the name', async () => {
+  await cluster.client.resource(pods).create({ metadata: { name: 'web-0', namespace }, spec: { containers } });
+  await cluster.apply(manifest('apps/v1', 'StatefulSet', selected));
+  await cluster.clock.advance('12m');
+  await cluster.client.resource(pods).delete('web-0', { namespace });
+  await cluster.clock.advance('5s');
+  expect((await listPods()).map((pod) => pod.metadata.labels?.['app'])).toEqual(['web']);
 });

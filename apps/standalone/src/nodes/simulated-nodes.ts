@@ -1,6 +1,6 @@
 import { isAlreadyExists, isNotFound } from '@wherry/apimachinery';
-import { nodes, type Node } from '@wherry/api';
-import { formatTime, Informer, systemClock, type Clock, type RestClient } from '@wherry/client';
+import { getCondition, nodes, type Node } from '@wherry/api';
+import { formatTime, Informer, runWorkers, systemClock, WorkQueue, type Clock, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import type { Families } from './families.ts';
 import { Heartbeats } from './heartbeats.ts';
@@ -34,6 +34,7 @@ export class SimulatedNodes {
   readonly #clock: Clock;
   readonly #pods: SimulatedPods;
   readonly #nodeObjects: Informer<Node>;
+  readonly #queue: WorkQueue;
   readonly #heartbeats: Heartbeats;
   readonly #families: Families;
   #index = 0;
@@ -45,6 +46,9 @@ export class SimulatedNodes {
     this.#clock = clock;
     this.#families = settings.families ?? [4];
     this.#nodeObjects = new Informer(client, nodes);
+    this.#queue = new WorkQueue({ clock });
+    const enqueue = ({ metadata }: Node): void => this.#queue.add(metadata.name);
+    this.#nodeObjects.addHandler({ onAdd: enqueue, onUpdate: enqueue });
     const lookup = {
       simulated: (name: string) => this.#nodes.get(name),
       stored: (name: string) => this.#nodeObjects.store.get(name),
@@ -67,14 +71,9 @@ export class SimulatedNodes {
       this.#pods.run(signal),
       this.#nodeObjects.run(signal),
       this.#heartbeats.run(signal, logError('node lease not renewed')),
-      confirmVolumeRemovals(
-        this.#client,
-        this.#nodeObjects,
-        (name) => this.#nodes.get(name)?.running === true,
-        signal,
-        logError('removal of local volumes not confirmed'),
-      ),
+      runWorkers(this.#queue, 1, (name) => this.#sync(name, signal), signal, logError('node not updated')),
     ]);
+    this.#queue.shutDown();
   }
 
   /** Whether all nodes of the cluster are simulated and running, and all pods are bound to such a node. */
@@ -163,6 +162,15 @@ export class SimulatedNodes {
     }
   }
 
+  /** Answers the writes of controllers to a Node object, as its kubelet would. */
+  async #sync(name: string, signal: AbortSignal): Promise<undefined> {
+    const stored = this.#nodeObjects.store.get(name);
+    if (stored === undefined || !this.#nodes.get(name)?.running) return;
+    // The node controller also gives up a running node, if it misses the heartbeats.
+    if (getCondition(stored.status?.conditions, 'Ready')?.reason === 'NodeStatusUnknown') await this.#reportReady(name);
+    await confirmVolumeRemovals(this.#client, stored, signal);
+  }
+
   async #reportReady(name: string): Promise<Node> {
     const status = { conditions: readyConditions(formatTime(this.#clock.epochMs())) };
     return this.#client.resource(nodes).patch(name, { status }, { type: 'strategic', subresource: 'status' });
@@ -172,5 +180,6 @@ export class SimulatedNodes {
     node.running = true;
     this.#heartbeats.start(node.name, stored.metadata.uid ?? '');
     this.#pods.resume(node);
+    this.#queue.add(node.name);
   }
 }

@@ -1,5 +1,6 @@
 import {
   configMaps,
+  getCondition,
   isPodTerminal,
   pods,
   secrets,
@@ -185,13 +186,14 @@ export class SimulatedPods {
   #stateOf(key: string, pod: Pod | undefined): PodState | undefined {
     const state = this.#states.get(key);
     const uid = pod?.metadata.uid ?? '';
-    if (state?.uid === uid) return state;
+    const node = this.#nodes.simulated(pod?.spec.nodeName ?? '');
+    // A node that was removed and added again starts its pods anew.
+    if (state?.uid === uid && state.node === node) return state;
     if (state !== undefined) {
       this.#states.delete(key);
       this.#lacking.delete(key);
       this.#free(state.node, state.uid);
     }
-    const node = this.#nodes.simulated(pod?.spec.nodeName ?? '');
     if (pod === undefined || node === undefined) return undefined;
     const simulated = new SimulatedPod(pod, this.#hostOf(pod, node), this.#clock.epochMs());
     const created = { uid, simulated, node, written: undefined, isDeleted: false };
@@ -254,6 +256,9 @@ function reserveAddress(node: SimulatedNode | undefined, pod: Pod): void {
 
 /** Returns the status in the API. The informer may not have the last write yet. */
 function writtenStatus({ written }: PodState, { status }: Pod): PodStatus | undefined {
+  // The node controller writes this condition without a reason, and may do so after the node has come back.
+  const ready = getCondition(status?.conditions, 'Ready');
+  if (ready?.status === 'False' && ready.reason === undefined) return status;
   const known = withOthersConditions(written, status);
   const resizes = written?.conditions?.filter(({ type }) => type.startsWith('PodResize')) ?? [];
   return known && { ...known, conditions: [...resizes, ...(known.conditions ?? [])] };
@@ -264,6 +269,7 @@ async function ignoreIfReplaced(write: Promise<unknown>): Promise<void> {
   try {
     await write;
   } catch (error) {
-    if (!isNotFound(error) && !isConflict(error)) throw error;
+    const isReplaced = isConflict(error) && (error as Error).message.includes('UID');
+    if (!isNotFound(error) && !isReplaced) throw error;
   }
 }

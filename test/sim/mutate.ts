@@ -4,6 +4,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type Mutation, mutations } from './mutations/index.ts';
+import { applyEdit } from './mutations/mutation.ts';
 
 /**
  * Adds one bug after another to a copy of the source, and runs seeds from 1 on until the simulation detects it. Prints
@@ -102,23 +103,15 @@ function copySource(): string {
   return copy;
 }
 
-/**
- * Adds a bug to the copy. Fails unless each text is found exactly once, because the source has changed then and the bug
- * must be updated.
- */
+/** Adds a bug to the copy, and returns a function that removes it. */
 function plant(copy: string, mutation: Mutation): () => void {
   if (mutation.edits.length === 0) throw new Error(`${mutation.name} has no edits`);
   const originals = new Map<string, string>();
-  for (const { file, find, replace } of mutation.edits) {
-    const path = join(copy, file);
+  for (const edit of mutation.edits) {
+    const path = join(copy, edit.file);
     const text = readFileSync(path, 'utf8');
-    const times = text.split(find).length - 1;
-    if (times !== 1) throw new Error(`${mutation.name}: found ${times} times in ${file}: ${find}`);
     if (!originals.has(path)) originals.set(path, text);
-    writeFileSync(
-      path,
-      text.replace(find, () => replace),
-    );
+    writeFileSync(path, applyEdit(text, edit));
   }
   return () => {
     for (const [path, text] of originals) writeFileSync(path, text);

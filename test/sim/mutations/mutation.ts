@@ -21,3 +21,10 @@ export interface Edit {
   find: string;
   replace: string;
 }
+
+/** Fails unless the text is found exactly once, because the source has changed then and the bug must be updated. */
+export function applyEdit(source: string, { file, find, replace }: Edit): string {
+  const parts = source.split(find);
+  if (parts.length !== 2) throw new Error(`found ${parts.length - 1} times in ${file}: ${find}`);
+  return parts.join(replace);
+}

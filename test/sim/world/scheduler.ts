@@ -39,8 +39,15 @@ export class Scheduler {
   run(done: () => boolean, untilMs: number): boolean {
     drainMicrotasks();
     while (!done()) {
-      const event = this.#heap[0];
-      if (!event || event.atMs > untilMs) return false;
+      if (!this.step(untilMs)) return false;
+      drainMicrotasks();
+    }
+    return true;
+  }
+
+  /** Executes the next event, without its promises. Returns false if there is none until `untilMs`. */
+  step(untilMs = Infinity): boolean {
+    for (let event = this.#heap[0]; event && event.atMs <= untilMs; event = this.#heap[0]) {
       this.#pop();
       if (!event.run || event.life?.alive === false) continue;
       if (event.life && event.life.pausedUntilMs > event.atMs) {
@@ -51,9 +58,9 @@ export class Scheduler {
       this.nowMs = event.atMs;
       this.events++;
       event.run();
-      drainMicrotasks();
+      return true;
     }
-    return true;
+    return false;
   }
 
   #push(event: Event): void {

@@ -34,6 +34,7 @@ const ssh = ['ssh:openssh-client', 'sshd', 'sudo'];
 const python = (folder: string, name: string): string => `/usr/lib/python3/dist-packages/${folder}:python3-${name}`;
 
 const daemons = 'apps/{apiserver,controller-manager,scheduler,kubelet,kube-proxy,cluster-dns}';
+const controlPlane = 'apps/{controller-manager,scheduler,standalone}';
 const store = 'packages/{raft,store}';
 const bundle = ['packages/bundle', 'scripts/{bundle,tarball}'];
 const wherry = (folders: string): string => `apps/wherry/src/${folders}`;
@@ -85,6 +86,10 @@ export const suites: readonly Suite[] = [
   row('packets-upstream', 'soak', 5, 'test/network/packets/*.test.ts', [], { programs: ['kube-apiserver'], env: { WHERRY_PROXY_MODES: 'upstream-iptables upstream-nftables' } }),
 
   row('sim', 'all', 1, 'test/sim/*.test.ts', [store], { withoutRoot }),
+  row('control-plane', 'core', 1, ['test/sim/control-plane/main.ts', '--seeds=6'], [controlPlane], { withoutRoot }),
+  row('control-plane-seeds', 'all', 5, 'test/sim/control-plane/*.test.ts', [controlPlane], { withoutRoot }),
+  row('control-plane-fresh', 'soak', 30, ['test/sim/control-plane/main.ts', '--minutes=28'], [], { withoutRoot }),
+  row('control-plane-mutations', 'soak', 15, ['test/sim/control-plane/mutate.ts'], [], { withoutRoot }),
   row('mutations', 'soak', 30, ['test/sim/mutate.ts'], [], { withoutRoot, alone: true }),
   row('store', 'all', 7, 'test/store/*.test.ts', [store, 'apps/apiserver/src/{storage,cache}', 'packages/client']),
 
@@ -100,6 +105,7 @@ export const suites: readonly Suite[] = [
   row('why-upstream', 'soak', 2, 'test/cluster/why/real/upstream.test.ts', [], { programs: ['kube-apiserver'] }),
   row('monitoring', 'all', 2, 'test/cluster/monitoring/*.test.ts', ['{apps/kubelet,packages/daemon}/src/metrics', 'apps/kubelet/src/stats'], { ...oneHost, programs: ['prometheus', 'rsyslogd:rsyslog'] }),
   row('autoscaler', 'all', 5, 'test/cluster/autoscaler/*.test.ts', ['apps/vertical-pod-autoscaler']),
+  row('check-operator', 'all', 14, 'test/cluster/check-operator/!(*.integration).test.ts', ['apps/standalone', 'apps/apiserver/src/pipeline', wherry('commands/launch'), 'docs/checking-operators{,.md}'], { withoutRoot, programs: [python('kubernetes', 'kubernetes')] }),
   row('tracing', 'all', 2, 'test/cluster/tracing/*.test.ts', ['{packages,apps/apiserver/src}/tracing'], { programs: ['otlp-proto', 'protoc:protobuf-compiler', python('grpc', 'grpcio'), python('google/protobuf', 'protobuf')] }),
 
   row('join', 'core', 2, 'test/hosts/join/*.test.ts', [wherry('{life-cycle,commands,certs}'), 'apps/kubelet/src/bootstrap', 'packages/pki'], { programs: containerd }),

@@ -16,10 +16,12 @@ import { trace } from './apiserver/trace.ts';
 import { tracing } from './apiserver/tracing.ts';
 import { apiAddress } from './cluster/api-address.ts';
 import { compose } from './cluster/compose.ts';
+import { controlPlaneBySeed } from './cluster/control-plane-by-seed.ts';
 import { dashboard } from './cluster/dashboard.ts';
 import { hostsApply } from './cluster/hosts-apply.ts';
 import { namedClusters } from './cluster/named-clusters.ts';
 import { packageStart } from './cluster/package-start.ts';
+import { operatorPlans } from './cluster/check-operator.ts';
 import { playAndWhy } from './cluster/play.ts';
 import { standalone, standaloneLoad } from './cluster/standalone.ts';
 import { markdownOf, withHeadlines, withMeasurement } from './document.ts';
@@ -69,7 +71,9 @@ const parts: Record<string, Part> = {
   standalone,
   'standalone-load': standaloneLoad,
   'package-start': packageStart,
+  'control-plane-by-seed': controlPlaneBySeed,
   play: playAndWhy,
+  'check-operator': operatorPlans,
   'cluster-load': clusterLoad,
   'cluster-limit': clusterLimit,
   dashboard,

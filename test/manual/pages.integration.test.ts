@@ -129,7 +129,10 @@ test('all comments about running blocks are valid', () => {
 });
 
 test('a test runs every page with commands', () => {
-  const tests = globSync('test/{manual/run,manual/gitops,hosts/named,cluster/tracing}/*.test.ts', { cwd: root })
+  const tests = globSync(
+    'test/{manual/run,manual/gitops,hosts/named,cluster/tracing,cluster/check-operator}/*.test.ts',
+    { cwd: root },
+  )
     .map(read)
     .join('');
   const forgotten = manual.filter((path) => {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { startCluster } from 'wherry';
+import { checkOperator, startCluster } from 'wherry';
 import { RestClient } from 'wherry/client';
 
 const command = 'node_modules/wherry/dist/bin/wherry.cjs';
@@ -22,6 +22,7 @@ assert.match(await wherry('get', 'deployments'), /^web +2\/2 /m);
 await testDashboard();
 await testPlay();
 await testEnvtest();
+if (process.platform !== 'win32') await testCheckOperator();
 // This option reads a manifest from the package.
 await (await startCluster({ realistic: true, verticalAutoscaler: true })).stop();
 
@@ -36,6 +37,15 @@ async function testPlay() {
   await using play = start(process.execPath, [command, 'play', '--json', '-f', 'web.yaml']);
   const [line] = await once(createInterface({ input: play.child.stdout }), 'line');
   await wherry('rollout', 'status', 'deployment/web', `--kubeconfig=${JSON.parse(line).kubeconfig}`);
+}
+
+async function testCheckOperator() {
+  const operator = [process.execPath, 'operator.mjs'];
+  const [text, report] = await Promise.all([
+    wherry('check-operator', 'web.yaml', '--plan=kill', '--settle=300ms', '--', ...operator),
+    checkOperator({ scenario: 'web.yaml', plans: ['kill'], settle: '300ms', command: operator }),
+  ]);
+  for (const one of [text, report.text]) assert.match(one, /Plans: 1 passed, 0 with a finding, 0 undecided/);
 }
 
 async function testEnvtest() {

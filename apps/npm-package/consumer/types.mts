@@ -1,5 +1,5 @@
 // This file is only compiled.
-import { startCluster, type Cluster } from 'wherry';
+import { checkOperator, startCluster, type Cluster } from 'wherry';
 import { deployments, namespaces, pods, type Deployment } from 'wherry/api';
 
 await using cluster: Cluster = await startCluster({ nodes: 3 });
@@ -20,3 +20,8 @@ web.metadata.name satisfies string;
 const deleted = await cluster.waitFor(deployments, metadata, (found) => !found);
 // @ts-expect-error The Deployment does not exist.
 deleted satisfies Deployment;
+
+const report = await checkOperator({ scenario: 'scenario', command: ['bin/manager'], budget: '5m' });
+report.outcome satisfies 'passed' | 'finding' | 'undecided';
+// @ts-expect-error A command is an array.
+await checkOperator({ scenario: 'scenario', command: 'bin/manager' });

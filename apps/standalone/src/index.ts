@@ -1,3 +1,6 @@
+export { checkOperator } from './check-operator/check-operator.ts';
+export { CheckInputError, type CheckOperatorOptions } from './check-operator/options.ts';
+export type { CheckReport, PlanResult, StateDifference } from './check-operator/report.ts';
 export type { ClusterOptions, ControllerOptions, NodeOptions } from './cluster/options.ts';
 export type { KubeSchedulerConfiguration, PluginContext, SchedulerPlugin } from '@wherry/scheduler';
 export { startCluster, type Cluster } from './cluster/start-cluster.ts';
@@ -9,8 +12,10 @@ export {
   expiredWatch,
   lateEvents,
   lostEvents,
+  oldList,
   serverError,
   slow,
+  timeoutAfterWrite,
   tooManyRequests,
   unavailable,
   type Fault,

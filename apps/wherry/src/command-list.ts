@@ -145,6 +145,11 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/explain/why-command.ts')).whyCommand,
   },
   {
+    name: 'check-operator',
+    summary: 'Find bugs in an operator by running it with crashes, lost answers and late events',
+    load: async () => (await import('./commands/launch/check-operator-command.ts')).checkOperatorCommand,
+  },
+  {
     name: 'envtest',
     summary: "Print a folder for KUBEBUILDER_ASSETS, so that Go's envtest runs on Wherry",
     load: async () => (await import('./commands/launch/envtest-command.ts')).envtestCommand,

@@ -17,6 +17,7 @@ const sharedPrograms = [
   'kubelet',
   'kube-proxy',
   'wherry',
+  'check-operator',
   'envtest',
   'play',
   'supervise',

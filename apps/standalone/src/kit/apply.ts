@@ -1,4 +1,4 @@
-import { customResourceDefinitions } from '@wherry/api';
+import { customResourceDefinitions, type Resource } from '@wherry/api';
 import { isNotFound, type KubeObject } from '@wherry/apimachinery';
 import { customResource, type RestClient } from '@wherry/client';
 import { creationRank } from '@wherry/client/manifests';
@@ -38,7 +38,15 @@ export async function apply(
   sources: ManifestSource | readonly ManifestSource[],
   options: ApplyOptions = {},
 ): Promise<KubeObject[]> {
-  const manifests = await readManifests([sources].flat(), options.recursive ?? false);
+  return applyManifests(client, await readManifests([sources].flat(), options.recursive ?? false), options);
+}
+
+/** Like `apply`, for manifests that have been read. */
+export async function applyManifests(
+  client: RestClient,
+  manifests: readonly Manifest[],
+  options: ApplyOptions,
+): Promise<KubeObject[]> {
   const applied: KubeObject[] = [];
   for (const manifest of manifests.toSorted((a, b) => creationRank(a.object.kind) - creationRank(b.object.kind))) {
     try {
@@ -67,7 +75,12 @@ async function applyObject(client: RestClient, object: ManifestObject, options: 
   return resource.group === group && resource.kind === kind ? waitUntilEstablished(client, name, signal) : stored;
 }
 
-async function findResource(client: RestClient, { apiVersion, kind }: ManifestObject, signal?: AbortSignal) {
+/** Finds the resource of an object by discovery. */
+export async function findResource(
+  client: RestClient,
+  { apiVersion, kind }: ManifestObject,
+  signal?: AbortSignal,
+): Promise<Resource> {
   const [version = '', group = ''] = apiVersion.split('/').toReversed();
   const path = `/${group === '' ? 'api' : 'apis'}/${apiVersion}`;
   const list = await client.request<ResourceList>({ method: 'GET', path, signal }).catch((error: unknown) => {

@@ -23,7 +23,8 @@ export function redirectWebhooks(object: ManifestObject, server: WebhookServer):
   return copy;
 }
 
-function webhooksOf(object: ManifestObject): { clientConfig?: WebhookClientConfig | undefined }[] {
+/** Returns the admission or conversion webhooks of an object. */
+export function webhooksOf(object: ManifestObject): { clientConfig?: WebhookClientConfig | undefined }[] {
   switch (`${object.apiVersion} ${object.kind}`) {
     case 'admissionregistration.k8s.io/v1 MutatingWebhookConfiguration':
     case 'admissionregistration.k8s.io/v1 ValidatingWebhookConfiguration':

@@ -1,0 +1,119 @@
+import type { Disturbance } from './disturbances.ts';
+import { common, ExpectedState } from './expected-state.ts';
+import type { StepRecord } from './reference.ts';
+import { describeDifference, type PlanResult, type StateDifference } from './report.ts';
+import { briefMs, RunFailure, startRun, Undecided, type Run, type Setup } from './run.ts';
+import type { Step } from './scenario.ts';
+
+/** The result of a step in all runs without faults. */
+export interface Expectation {
+  readonly step: Step;
+  readonly state: ExpectedState;
+  readonly records: readonly StepRecord[];
+}
+
+/** The result of one run of a plan. `step` is the step in which the run has ended. */
+export type Attempt = Omit<PlanResult, 'plan' | 'fault' | 'durationMs'> & { readonly step: number };
+
+class WrongState extends RunFailure {
+  readonly differences: readonly StateDifference[];
+
+  constructor(message: string, differences: readonly StateDifference[]) {
+    super(message);
+    this.differences = differences;
+  }
+}
+
+export const noDetails = { differences: [], writes: [], output: [], warnings: [] } as const;
+
+export function expectationsOf(steps: readonly Step[], references: readonly (readonly StepRecord[])[]): Expectation[] {
+  return steps.map((step, index) => {
+    const records = references.map((reference) => reference[index]!);
+    return { step, records, state: new ExpectedState(records.map(({ snapshot }) => snapshot)) };
+  });
+}
+
+/**
+ * Runs the scenario, and compares the state after each step.
+ * @param quietMs the idle time that ends the steps without a fault, once they have the expected state
+ */
+export async function attempt(
+  setup: Setup,
+  expectations: readonly Expectation[],
+  plan: { step: number; disturb: Disturbance },
+  quietMs: number = briefMs,
+): Promise<Attempt> {
+  await using run = await startRun(setup);
+  let step = 0;
+  try {
+    for (const expected of expectations) {
+      run.countFrom = run.traffic.writes.length;
+      run.maxChanges = 300 + 10 * expected.records[0]!.changes.length;
+      if (step === plan.step)
+        await plan.disturb(run, expected.step, () => reach(run, expected, quietMs, () => run.faultAt !== undefined));
+      else await run.perform(expected.step);
+      await reach(run, expected, step === plan.step ? setup.settleMs : quietMs);
+      if (step === plan.step && run.faultAt === undefined)
+        throw new Undecided('the fault did not happen, because the operator did not send this request');
+      step++;
+    }
+    step--;
+    if (run.missingPermissions) throw new RunFailure(run.missingPermissions);
+    return { ...noDetails, step, outcome: 'passed', message: '', warnings: extraCreations(run, expectations.at(-1)!) };
+  } catch (error) {
+    if (error instanceof Undecided) return { ...noDetails, step, outcome: 'undecided', message: error.message };
+    if (!(error instanceof RunFailure)) throw error;
+    const message = run.missingPermissions ?? error.message;
+    const details = {
+      ...noDetails,
+      step,
+      differences: error instanceof WrongState ? error.differences : [],
+      output: run.output,
+    };
+    if (run.faultAt === undefined)
+      return { ...details, outcome: 'undecided', message: `the run failed before the fault: ${message}` };
+    return { ...details, outcome: 'finding', message, writes: writesAround(run, run.faultAt) };
+  }
+}
+
+/** Waits for the expected state, and for the operator's watches, because a new list may change the state again. */
+async function reach(
+  run: Run,
+  { step, state, records }: Expectation,
+  quietMs: number,
+  isOver?: () => boolean,
+): Promise<void> {
+  const kinds = common(records.map(({ watchedKinds }) => watchedKinds));
+  const findProblem = (): WrongState | undefined => {
+    const differences = state.compare(run.snapshot());
+    // The objects that the operator writes are nearer to the cause than their pods.
+    const rank = ({ object, field }: StateDifference): number =>
+      (records[0]!.changes.some(({ kind }) => object.startsWith(`${kind} `)) ? 0 : 2) + (field ? 1 : 0);
+    differences.sort((a, b) => rank(a) - rank(b));
+    const message =
+      run.state.findProblem([]) ??
+      (differences[0] ? describeDifference(differences[0]) : run.state.findProblem(step.expect));
+    return message === undefined ? undefined : new WrongState(`after ${step.title}, ${message}`, differences);
+  };
+  const isWatching = (): boolean => kinds.isSubsetOf(run.traffic.watchedKinds);
+  if (!isWatching()) await run.wait((idleMs) => isOver?.() || isWatching() || idleMs >= run.setup.patienceMs);
+  const problem = await run.settle(quietMs, findProblem, isOver);
+  if (problem && !isOver?.()) throw problem;
+}
+
+function extraCreations(run: Run, { records }: Expectation): string[] {
+  return [...run.state.creations].flatMap(([kind, count]) => {
+    const usual = Math.max(...records.map(({ creations }) => creations.get(kind) ?? 0));
+    return count > usual ? [`the number of created ${kind}s was ${count} instead of ${usual}`] : [];
+  });
+}
+
+function writesAround({ traffic, state }: Run, faultAt: number): string[] {
+  const lines = (from: number, to: number): string[] =>
+    traffic.writes.slice(Math.max(0, from), to).map(({ verb, label, revision, error }) => {
+      const paths = revision === undefined ? ['no change'] : (state.changes.get(revision) ?? []);
+      const result = error ?? paths.slice(0, 3).join(', ') + (paths.length > 3 ? ', ...' : '');
+      return `${verb} ${label}${result && ` (${result})`}`;
+    });
+  return [...lines(faultAt - 4, faultAt), '-- the fault begins --', ...lines(faultAt, faultAt + 8)];
+}

@@ -1,0 +1,109 @@
+import type { Snapshot } from './cluster-state.ts';
+import { differingPaths, withoutName, type Fields } from './fields.ts';
+import type { StateDifference } from './report.ts';
+
+/** The objects with one label. A field has the values of all of them. */
+interface Group {
+  readonly count: number;
+  readonly fields: Fields;
+}
+
+const noGroup: Group = { count: 0, fields: new Map() };
+
+/** The parts of a state on which all runs without faults agree. */
+export class ExpectedState {
+  readonly #stableLabels: ReadonlySet<string>;
+  /** The kinds and namespaces in which the operator chooses random names. */
+  readonly #randomLabels: ReadonlySet<string>;
+  readonly #runs: readonly ReadonlyMap<string, Group>[];
+
+  constructor(snapshots: readonly Snapshot[]) {
+    const labels = snapshots.map((snapshot) => snapshot.map(({ label }) => label));
+    this.#stableLabels = common(labels);
+    this.#randomLabels = new Set(
+      labels
+        .flat()
+        .filter((label) => !this.#stableLabels.has(label))
+        .map(withoutName),
+    );
+    this.#runs = snapshots.map((snapshot) => this.#group(snapshot));
+  }
+
+  /** The objects and fields that differ between the runs without faults. */
+  get unstable(): string[] {
+    return [...new Set(this.#runs.flatMap((run) => [...run.keys()]))].flatMap((label) => {
+      const [first = noGroup, ...others] = this.#groupsOf(label);
+      if (others.some(({ count }) => count !== first.count)) return [label];
+      return others.flatMap(({ fields }) => differingPaths(first.fields, fields)).map((path) => `${label} ${path}`);
+    });
+  }
+
+  compare(snapshot: Snapshot): StateDifference[] {
+    const found = this.#group(snapshot);
+    return [...new Set([...this.#runs[0]!.keys(), ...found.keys()])].flatMap((object): StateDifference[] => {
+      const [first = noGroup, ...others] = this.#groupsOf(object);
+      const actual = found.get(object) ?? noGroup;
+      if (others.some(({ count }) => count !== first.count)) return [];
+      if (actual.count !== first.count)
+        return [{ object, expected: String(first.count), actual: String(actual.count) }];
+      // A field with a random value, such as a password, must at least exist.
+      const isCertain = (path: string): boolean =>
+        others.every(({ fields }) =>
+          actual.fields.has(path) ? fields.get(path) === first.fields.get(path) : fields.has(path),
+        );
+      return differingPaths(first.fields, actual.fields)
+        .filter((path) => isCertain(path) && !isSkippedCondition(path, first.fields, actual.fields))
+        .map((field) => ({
+          object,
+          field,
+          expected: shown(first.fields.get(field)),
+          actual: shown(actual.fields.get(field)),
+        }));
+    });
+  }
+
+  #groupsOf(label: string): Group[] {
+    return this.#runs.map((run) => run.get(label) ?? noGroup);
+  }
+
+  #group(snapshot: Snapshot): Map<string, Group> {
+    const isRandom = (label: string): boolean =>
+      !this.#stableLabels.has(label) && this.#randomLabels.has(withoutName(label));
+    const groups = Map.groupBy(snapshot, ({ label }) => (isRandom(label) ? withoutName(label) : label));
+    return new Map(
+      groups.entries().map(([label, objects]) => [label, { count: objects.length, fields: merge(objects) }]),
+    );
+  }
+}
+
+/** Returns the items that all lists have. */
+export function common(lists: readonly Iterable<string>[]): Set<string> {
+  return lists.map((list) => new Set(list)).reduce((all, one) => all.intersection(one));
+}
+
+/** A controller that has skipped a state lacks its condition, which would otherwise remain with the status False. */
+function isSkippedCondition(path: string, a: Fields, b: Fields): boolean {
+  const status = `${/^.*\.conditions\[[^\]]+\]/.exec(path)?.[0]}.status`;
+  return a.has(status) !== b.has(status) && (a.get(status) ?? b.get(status)) === '"False"';
+}
+
+function merge(objects: Snapshot): Fields {
+  if (objects.length === 1) return objects[0]!.fields;
+  const byPath = Map.groupBy(
+    objects.flatMap(({ fields }) => [...fields]),
+    ([path]) => path,
+  );
+  return new Map(
+    byPath.entries().map(([path, entries]) => [
+      path,
+      entries
+        .map(([, value]) => value)
+        .toSorted()
+        .join(', '),
+    ]),
+  );
+}
+
+function shown(value = 'absent'): string {
+  return value.length > 300 ? `${value.slice(0, 300)}...` : value;
+}

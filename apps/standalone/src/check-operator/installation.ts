@@ -1,0 +1,90 @@
+import type { CustomResourceDefinition, Deployment } from '@wherry/api';
+import type { KubeconfigUser } from '../cluster/kubeconfig.ts';
+import type { Manifest, ManifestObject } from '../kit/read-manifests.ts';
+import { webhooksOf } from '../kit/redirect-webhooks.ts';
+
+/** The objects that exist before the operator starts, and its identity. */
+export interface Installation {
+  readonly manifests: readonly Manifest[];
+  readonly user: KubeconfigUser;
+  readonly hasWebhooks: boolean;
+  readonly notes: readonly string[];
+}
+
+const workloadKinds = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
+/** The manifests of kubebuilder have objects for these add-ons, which the check does not need. */
+const addOnGroups = new Set(['cert-manager.io', 'monitoring.coreos.com']);
+const rbacGroup = 'rbac.authorization.k8s.io';
+
+/** Adapts the operator's manifests to a cluster in which the command takes the place of its pods. */
+export function planInstallation(all: readonly Manifest[], serviceAccount: string | undefined): Installation {
+  const objects = all.map(({ object }) => object);
+  const definedGroups = new Set(objects.map((object) => (object as Partial<CustomResourceDefinition>).spec?.group));
+  const isLeftOut = ({ kind, apiVersion }: ManifestObject): boolean => {
+    const [group = ''] = apiVersion.split('/');
+    return workloadKinds.has(kind) || (addOnGroups.has(group) && !definedGroups.has(group));
+  };
+  const leftOut = objects.filter(isLeftOut).map(({ kind, metadata }) => `${kind} ${metadata?.name}`);
+  const namespaces = [...new Set(objects.map(({ metadata }) => metadata?.namespace).filter(Boolean))];
+  const { user, bindings = [], note } = chooseIdentity(objects, serviceAccount ?? findAccount(objects));
+  const added = [
+    ...namespaces.map((name) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: name! } })),
+    ...bindings,
+  ];
+  return {
+    manifests: [
+      ...added.map((object) => ({ object, file: undefined })),
+      ...all.filter(({ object }) => !isLeftOut(object)),
+    ],
+    user,
+    hasWebhooks: objects.some((object) => webhooksOf(object).length > 0),
+    notes: leftOut.length === 0 ? [note] : [note, `These objects are not installed: ${leftOut.join(', ')}.`],
+  };
+}
+
+function findAccount(objects: readonly ManifestObject[]): string | undefined {
+  const named = (nameOf: (object: ManifestObject) => string | false | undefined): string[] =>
+    objects.filter(nameOf).map((object) => `${object.metadata?.namespace ?? 'default'}/${nameOf(object)}`);
+  const ofPods = named(
+    (object) =>
+      workloadKinds.has(object.kind) &&
+      ((object as Partial<Deployment>).spec?.template?.spec?.serviceAccountName ?? 'default'),
+  );
+  const accounts = [
+    ...new Set(ofPods.length > 0 ? ofPods : named(({ kind, metadata }) => kind === 'ServiceAccount' && metadata?.name)),
+  ];
+  if (accounts.length <= 1) return accounts[0];
+  throw new Error(
+    `the manifests have several service accounts. Choose one with --service-account: ${accounts.join(', ')}`,
+  );
+}
+
+function chooseIdentity(
+  objects: readonly ManifestObject[],
+  account: string | undefined,
+): { user: KubeconfigUser; bindings?: ManifestObject[]; note: string } {
+  if (account !== undefined) {
+    if (!/^[^/:]+\/[^/:]+$/.test(account))
+      throw new Error(`the service account must be NAMESPACE/NAME, not "${account}"`);
+    return {
+      user: { user: `system:serviceaccount:${account.replace('/', ':')}` },
+      note: `The operator runs as the service account ${account}.`,
+    };
+  }
+  const user = 'operator';
+  const bindings = objects
+    .filter(({ kind }) => kind === 'Role' || kind === 'ClusterRole')
+    .map(({ kind, metadata }) => ({
+      apiVersion: `${rbacGroup}/v1`,
+      kind: `${kind}Binding`,
+      metadata: { ...metadata, name: `check-operator:${metadata?.name}` },
+      roleRef: { apiGroup: rbacGroup, kind, name: metadata?.name },
+      subjects: [{ apiGroup: rbacGroup, kind: 'User', name: user }],
+    }));
+  if (bindings.length > 0)
+    return { user: { user }, bindings, note: 'The operator runs with all roles of its manifests.' };
+  return {
+    user: { user, groups: ['system:masters'] },
+    note: 'The operator runs as an administrator. Pass its roles and CustomResourceDefinitions with -f.',
+  };
+}

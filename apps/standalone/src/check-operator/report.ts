@@ -1,0 +1,133 @@
+import { shellWord } from '@wherry/basics';
+
+export interface CheckReport {
+  /** `finding` if any plan has one, and `passed` only if all plans have passed. */
+  readonly outcome: PlanResult['outcome'];
+  readonly results: readonly PlanResult[];
+  /** The objects and fields that were not compared, because they differ between the runs without faults. */
+  readonly unstable: readonly string[];
+  /** The report as the command prints it. */
+  readonly text: string;
+}
+
+export interface PlanResult {
+  /** The name of the plan, for the option `plans`. The runs without faults have the name `none`. */
+  readonly plan: string;
+  readonly fault: string;
+  readonly outcome: 'passed' | 'finding' | 'undecided';
+  /** The finding, or the reason why the plan is undecided. */
+  readonly message: string;
+  readonly differences: readonly StateDifference[];
+  /** The operator's writes around the fault. */
+  readonly writes: readonly string[];
+  /** The last lines that the operator has printed. */
+  readonly output: readonly string[];
+  /** Additional pods, Jobs and claims on the way to the right state. */
+  readonly warnings: readonly string[];
+  /** The time of all runs of the plan; 0 if it did not finish. */
+  readonly durationMs: number;
+}
+
+export interface StateDifference {
+  /** The kind and the name, such as `Job default/backup-*`. */
+  readonly object: string;
+  /** The path of the field. Without it, `expected` and `actual` are numbers of objects. */
+  readonly field?: string;
+  readonly expected: string;
+  readonly actual: string;
+}
+
+const maxSectionLines = 14;
+
+export function createReport(results: readonly PlanResult[], unstable: readonly string[]): CheckReport {
+  const { passed = [], finding = [], undecided = [] } = Object.groupBy(results, ({ outcome }) => outcome);
+  const alike = Map.groupBy([...finding, ...undecided], ({ message, differences }) =>
+    [message, ...differences.flatMap(({ field }) => field ?? [])].join(),
+  );
+  const paragraphs = [
+    ...alike.values().map(([first, ...others]) => [
+      ...describeResult(first!),
+      ...section(
+        '  Plans with the same result:',
+        others.filter(({ durationMs }) => durationMs > 0).map(({ plan }) => plan),
+      ),
+    ]),
+    section(
+      'Warning: these plans reached the right state, but with additional objects on the way:',
+      passed.flatMap(({ plan, warnings }) => warnings.map((text) => `${plan}: ${text}`)),
+    ),
+    [
+      results.length === 0
+        ? 'The scenario works without faults.'
+        : `Plans: ${passed.length} passed, ${finding.length} with a finding, ${undecided.length} undecided.`,
+    ],
+  ];
+  const text = paragraphs
+    .filter((lines) => lines.length > 0)
+    .map((lines) => `${lines.join('\n')}\n`)
+    .join('\n');
+  return { outcome: (finding[0] ?? undecided[0])?.outcome ?? 'passed', results, unstable, text };
+}
+
+export function describeDifference({ object, field, expected, actual }: StateDifference): string {
+  if (field !== undefined) return `${field} of ${object} is ${actual} instead of ${expected}`;
+  if (actual === '0') return `${object} is missing`;
+  const times = (count: string): string => (count === '1' ? 'once' : `${count} times`);
+  return expected === '0'
+    ? `${object} exists, but should not`
+    : `${object} exists ${times(actual)} instead of ${times(expected)}`;
+}
+
+/** Returns a title with indented lines, or nothing if there are no lines. */
+export function section(title: string, lines: readonly string[]): string[] {
+  const rest = lines.length > maxSectionLines ? [`and ${lines.length - maxSectionLines} more`] : [];
+  return lines.length === 0
+    ? []
+    : [title, ...[...lines.slice(0, maxSectionLines), ...rest].map((line) => `    ${line}`)];
+}
+
+/** Formats a report as JUnit XML, in which an undecided plan is a skipped test. */
+export function formatJunit({ results }: CheckReport): string {
+  const count = (outcome: string): number => results.filter((result) => result.outcome === outcome).length;
+  const cases = results.map((result) => {
+    const tag = { passed: '', finding: 'failure', undecided: 'skipped' }[result.outcome];
+    const body =
+      tag && `<${tag} message="${escapeXml(result.message)}">${escapeXml(describeResult(result).join('\n'))}</${tag}>`;
+    return `  <testcase classname="check-operator" name="${escapeXml(result.plan)}" time="${result.durationMs / 1_000}">${body}</testcase>\n`;
+  });
+  const totals = `tests="${results.length}" failures="${count('finding')}" skipped="${count('undecided')}"`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuite name="check-operator" ${totals}>\n${cases.join('')}</testsuite>\n`;
+}
+
+function describeResult({
+  plan,
+  fault,
+  outcome,
+  message,
+  differences,
+  writes,
+  output,
+  durationMs,
+}: PlanResult): string[] {
+  if (outcome === 'undecided' && durationMs === 0) return [`Undecided: ${message}.`];
+  return [
+    `${outcome === 'finding' ? 'Finding' : 'Undecided'}: ${message}.`,
+    `  Fault: ${fault}.`,
+    ...section(
+      '  Differences (without the fault -> with it):',
+      differences.map(
+        ({ object, field = 'count', expected, actual }) => `${object} ${field}: ${expected} -> ${actual}`,
+      ),
+    ),
+    ...section("  The operator's writes:", writes),
+    ...section("  The operator's last output:", output),
+    `  Repeat it with --plan=${shellWord(plan)}`,
+  ];
+}
+
+/** XML has no way to write most control characters. */
+function escapeXml(text: string): string {
+  return text
+    .replaceAll(/[^\P{Cc}\n\t]|[\uFFFE\uFFFF]/gu, '')
+    .replaceAll(/[<>&"]/g, (char) => `&#${char.charCodeAt(0)};`);
+}

@@ -89,7 +89,7 @@ export const suites: readonly Suite[] = [
   row('control-plane', 'core', 1, ['test/sim/control-plane/main.ts', '--seeds=6'], [controlPlane], { withoutRoot }),
   row('control-plane-seeds', 'all', 5, 'test/sim/control-plane/*.test.ts', [controlPlane], { withoutRoot }),
   row('control-plane-fresh', 'soak', 30, ['test/sim/control-plane/main.ts', '--minutes=28'], [], { withoutRoot }),
-  row('control-plane-mutations', 'soak', 15, ['test/sim/control-plane/mutate.ts'], [], { withoutRoot }),
+  row('control-plane-mutations', 'soak', 20, ['test/sim/control-plane/mutate.ts'], [], { withoutRoot }),
   row('mutations', 'soak', 30, ['test/sim/mutate.ts'], [], { withoutRoot, alone: true }),
   row('store', 'all', 7, 'test/store/*.test.ts', [store, 'apps/apiserver/src/{storage,cache}', 'packages/client']),
 

@@ -16,9 +16,11 @@ import {
   type Pod,
 } from '@wherry/api';
 import { internalError, timeout, type KubeObject } from '@wherry/apimachinery';
-import { ConnectionError, RestClient, type RestRequest } from '@wherry/client';
+import { ConnectionError, RestClient, systemClock, type RestRequest } from '@wherry/client';
 import { eventually } from '../../../../test/harness/wait.ts';
-import { connectionReset, lateEvents, lostEvents, serverError, startCluster, type Cluster } from '../index.ts';
+import { prepareControllers } from '../cluster/run-controllers.ts';
+import { createCredentials } from '../credentials.ts';
+import { connectionReset, lateEvents, lostEvents, oldList, serverError, startCluster, type Cluster } from '../index.ts';
 
 const namespace = 'default';
 const controllers = 'system:kube-controller-manager';
@@ -226,6 +228,32 @@ test('an orphan loses its finalizer when the Job that could have adopted it is g
   await cluster.client.resource(jobs).patch('web', { metadata: { finalizers: null } }, { type: 'merge', namespace });
   await cluster.clock.advance('5s');
   expect((await listPods()).map((pod) => pod.metadata.finalizers)).toEqual([undefined]);
+});
+
+test('a new leader does not repeat the pods of the last one, although old lists are on offer', async () => {
+  await using alone = await startCluster({ controllers: false, nodes: 0 });
+  await alone.apply(manifest('apps/v1', 'ReplicaSet', selected));
+  const set = await alone.client.resource(replicaSets).get('web', { namespace });
+  const ownerReferences = [
+    { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid: set.metadata.uid!, controller: true },
+  ];
+  await alone.client
+    .resource(pods)
+    .create({ metadata: { ...metadata, labels, ownerReferences }, spec: { containers } });
+  const target = { client: 'leader', kind: 'Pod' };
+  alone.faults.inject(target, oldList({ resourceVersion: set.metadata.resourceVersion! }));
+  alone.faults.inject(target, lateEvents());
+  await using client = new RestClient({ ...alone.config, userAgent: 'leader' });
+  const stop = new AbortController();
+  const lead = prepareControllers({ names: ['replicaset-controller'] }, await createCredentials());
+  const leading = lead(
+    { client, log: createLogger('leader'), clock: systemClock, startingComponents: new Set() },
+    stop.signal,
+  );
+  await alone.waitFor(replicaSets, metadata, (found) => found?.status?.observedGeneration === 1);
+  stop.abort();
+  await leading;
+  expect((await alone.client.resource(pods).list()).items).toHaveLength(1);
 });
 
 test('a standby scheduler with a late watch catches up with the bindings of the leader', async () => {

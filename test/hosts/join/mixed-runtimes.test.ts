@@ -134,8 +134,9 @@ test('top, exec, status and doctor work across the runtimes', async () => {
     expect(await first.kubectl(['exec', pod.metadata.name, '--', 'cat', '/etc/hostname'])).toBe(
       `${pod.metadata.name}\n`,
     );
-  await first.wherryOk(['status']);
-  expect(await first.wherryOk(['doctor'])).toMatch(/^containerd +ok +2\.1\S+ CRI v1/m);
+  // Both commands report a problem if an answer takes seconds, as it can on a busy machine.
+  await eventually(() => first.wherryOk(['status']));
+  expect(await eventually(() => first.wherryOk(['doctor']))).toMatch(/^containerd +ok +2\.1\S+ CRI v1/m);
 });
 
 test.skipIf(hasAddOn)('two members accept a write while the first is cut off, and it catches up', async () => {

@@ -65,3 +65,9 @@ test('a missing permission is a finding', async () => {
   const message = "the operator's roles do not allow it to patch configmaps in the namespace default";
   expect(results).toMatchObject([{ plan: 'none', outcome: 'finding', message }]);
 });
+
+test('the report is printed although the disk of the JUnit file is full', async () => {
+  const { code, stdout, stderr } = await check(['--plan=none', '--junit=/dev/full'], operator('orders'));
+  expect([code, stdout]).toEqual([1, '\nThe scenario works without faults.\n']);
+  expect(stderr).toContain('error: cannot write the JUnit report: ENOSPC');
+});

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { open } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { checkOperator } from './check-operator.ts';
-import { CheckInputError, type CheckOperatorOptions } from './options.ts';
+import type { CheckOperatorOptions } from './options.ts';
 import { formatJunit } from './report.ts';
 
 // `wherry check-operator` starts this program, and sends its options as one line of JSON. The program stops when its
@@ -16,22 +16,21 @@ try {
   const [line] = (await once(input, 'line', { signal: stop.signal })) as [string];
   const { json, junit, ...options } = JSON.parse(line) as CheckOperatorOptions & { json: boolean; junit: string };
   // A wrong path must fail before the check, which takes minutes.
-  await using junitFile =
-    junit === ''
-      ? undefined
-      : await open(junit, 'w').catch((error: Error) => {
-          throw new CheckInputError(`cannot write the JUnit report: ${error.message}`);
-        });
+  await using junitFile = junit === '' ? undefined : await open(junit, 'w').catch(throwJunitError);
   const report = await checkOperator({
     ...options,
     signal: stop.signal,
     onProgress: (text) => process.stderr.write(`${text}\n`),
   });
-  await junitFile?.writeFile(formatJunit(report));
   process.stdout.write(json ? `${JSON.stringify(report, undefined, 2)}\n` : `\n${report.text}`);
+  await junitFile?.writeFile(formatJunit(report)).catch(throwJunitError);
   process.exitCode = exitCodes[report.outcome];
 } catch (error) {
   if (!stop.signal.aborted) process.stderr.write(`error: ${(error as Error).message}\n`);
   process.exitCode = stop.signal.aborted ? exitCodes.interrupted : exitCodes.error;
 }
 process.stdin.destroy();
+
+function throwJunitError(error: Error): never {
+  throw new Error(`cannot write the JUnit report: ${error.message}`, { cause: error });
+}

@@ -33,7 +33,7 @@ spec:
             - { name: http, containerPort: 8080 }
           readinessProbe:
             httpGet: { path: /healthz, port: http }
-            periodSeconds: 2
+            periodSeconds: 1
           lifecycle:
             preStop:
               # The pod stops only after kube-proxy has removed it from the Service on all nodes.

@@ -15,15 +15,13 @@ const { values: flags } = parseArgs({
     'liveness-timeout-ms': { type: 'string', default: String(livenessTimeoutMs) },
     'exit-when-empty': { type: 'boolean', default: false },
     'network-of': { type: 'string' },
-    // Fills the compile cache.
-    'load-only': { type: 'boolean', default: false },
   },
 });
 
 if (flags['network-of'] !== undefined) {
   const { keepNetwork } = await import('./life-cycle/named-clusters/network-keeper.ts');
   await keepNetwork(flags['network-of'], writeLogLine);
-} else if (!flags['load-only']) await supervise(clusterPaths(flags.home));
+} else await supervise(clusterPaths(flags.home));
 process.exit();
 
 /** Runs for the life of a host. It is a program of its own, because the command line needs much more memory. */

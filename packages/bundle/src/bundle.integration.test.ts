@@ -28,6 +28,14 @@ function programFile(program: string): string {
   return join(bundle, 'lib', `${program}.mjs`);
 }
 
+function filesImportedBy(main: string): string[] {
+  const found = new Set([main]);
+  for (const file of found)
+    for (const [, name] of readFileSync(file, 'utf8').matchAll(/(?:from |import |import\()"\.\/([\w-]+\.mjs)"/g))
+      found.add(join(bundle, 'lib', name!));
+  return [...found].slice(1);
+}
+
 const options = () => ({ cwd: folder, env: { PATH: process.env['PATH'], HOME: folder }, timeout: 60_000 });
 
 beforeAll(async () => {
@@ -43,8 +51,8 @@ afterAll(() => {
 
 describe('a bundle without access to the rest of the repository', () => {
   test.for(daemonNames)('%s prints its version when all of its possible imports are loaded', async (daemon) => {
-    const reachable = `--import=${programFile('import-reachable')}`;
-    const { stdout } = await run(process.execPath, [reachable, ...confined(daemon), '--help'], options());
+    const imports = filesImportedBy(programFile(daemon)).map((file) => `--import=${file}`);
+    const { stdout } = await run(process.execPath, [...imports, ...confined(daemon), '--help'], options());
     expect(stdout).toContain('Usage: ');
     expect(stdout).toContain('--log-file');
   });

@@ -23,10 +23,9 @@ const sharedPrograms = [
   'supervise',
   'compose',
 ] as const;
-/** Scripts that run in a separate process or thread, or before the main module of a program. */
+/** Scripts that run in a separate process or thread. */
 const scriptSources: Readonly<Record<string, string>> = {
   'connect-inside': 'apps/kubelet/src/runtime/docker/streams/connect-inside.ts',
-  'import-reachable': 'apps/wherry/src/daemons/import-reachable.ts',
   'plugin-thread': 'apps/scheduler/src/plugin-files/plugin-thread.ts',
 };
 

@@ -8,7 +8,7 @@ import { runProgram } from '@wherry/basics';
 import { hideKernelParameters, upstreamKubeletSettings } from '../../harness/node/upstream-kubelet.ts';
 import { type KubeletNode, netns, startKubeletNode } from '../../harness/node/kubelet-fixture.ts';
 import { eventually } from '../../harness/wait.ts';
-import { fillCompileCache } from '../processes/compile-cache.ts';
+import { warmCompileCache } from '../../../apps/wherry/src/daemons/compile-cache.ts';
 import { cpuSeconds, residentBytes } from '../../harness/usage.ts';
 import { compareCost, mebibytes, median, percent, type Table } from '../report.ts';
 import { timePod } from './pod-start.ts';
@@ -28,7 +28,7 @@ interface Figures {
 /** Runs Wherry's kubelet and then upstream's, with the same apiserver, containerd 2.1 and CNI plugins. */
 export async function criKubelet(): Promise<Table> {
   const folder = process.env['WHERRY_UPSTREAM'];
-  await fillCompileCache(['kubelet']);
+  await warmCompileCache();
   const node = await startKubeletNode(['--pod-network-backend=cni'], 'containerd-2.1');
   try {
     const ipam = { type: 'host-local', ranges: [[{ subnet: '10.244.9.0/24' }]], dataDir: join(node.rootDir, 'ipam') };

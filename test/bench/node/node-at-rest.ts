@@ -3,7 +3,7 @@ import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/proce
 import { type Cluster, startCluster } from '../../harness/node/cluster.ts';
 import { daemonCommand } from '../../harness/control-plane/control-plane.ts';
 import type { Daemon } from '../../harness/daemon.ts';
-import { fillCompileCache } from '../processes/compile-cache.ts';
+import { warmCompileCache } from '../../../apps/wherry/src/daemons/compile-cache.ts';
 import { cpuSeconds, proportionalBytes, total } from '../../harness/usage.ts';
 import { compareCost, mebibytes, percent, type Row, type Table } from '../report.ts';
 
@@ -27,7 +27,7 @@ interface Figures {
 
 /** Runs all daemons of a cluster with one node on containerd 2.1: first Wherry's, and then upstream's. */
 export async function nodeAtRest(): Promise<Table> {
-  await fillCompileCache(['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy']);
+  await warmCompileCache();
   const ours = await measure(false);
   const theirs = process.env['WHERRY_UPSTREAM'] === undefined ? undefined : await measure(true);
   const row = (name: string, of: (figures: Figures) => number, format?: (value: number) => string): Row => [

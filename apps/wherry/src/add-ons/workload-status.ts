@@ -92,19 +92,29 @@ export function podProblem({ metadata, status }: Pod): PodProblem | undefined {
   return { message: `${pod}: ${scheduled.reason}: ${scheduled.message}`, isLasting: false };
 }
 
-/**
- * Waits until all pods of an add-on are ready, and its Gateway is programmed.
- * @throws {Error} after the time limit, or as soon as a pod has a problem that only a user can solve
- */
-export async function waitForAddOn(
-  client: RestClient,
-  name: string,
-  { timeoutMs, signal }: { timeoutMs: number; signal?: AbortSignal },
-): Promise<void> {
+interface WaitLimits {
+  timeoutMs: number;
+  signal?: AbortSignal;
+}
+
+/** Like `waitForWorkloads`, for an add-on and the one that it needs. */
+export function waitForAddOn(client: RestClient, name: string, limits: WaitLimits): Promise<void> {
   const manifest = addOns
     .filter((addOn) => addOn.name === name)
     .flatMap(withNeededAddOn)
     .flatMap(readManifest);
+  return waitForWorkloads(client, manifest, limits);
+}
+
+/**
+ * Waits until all pods of a manifest are ready, and its Gateway is programmed.
+ * @throws {Error} after the time limit, or as soon as a pod has a problem that only a user can solve
+ */
+export async function waitForWorkloads(
+  client: RestClient,
+  manifest: readonly KubeObject[],
+  { timeoutMs, signal }: WaitLimits,
+): Promise<void> {
   let problem: PodProblem | undefined;
   const isReady = async (): Promise<boolean> => {
     const pending = (await readWorkloadStatuses(client, manifest)).filter(({ isDone }) => !isDone);

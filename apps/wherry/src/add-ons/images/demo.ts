@@ -1,16 +1,21 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { services } from '@wherry/api';
 import { joinHostPort, retry } from '@wherry/basics';
 import { deployFilePath } from '@wherry/bundle/program-path';
+import type { RestClient } from '@wherry/client';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { runWherry } from '../../host/processes/processes.ts';
 import type { HostRuntime } from '../../runtimes/host-runtime.ts';
+import { waitForWorkloads } from '../workload-status.ts';
 import { ensureNodeImage } from './node-image.ts';
 
 export const demoImage = 'wherry/demo:1';
 const server = deployFilePath('demo/server.mjs');
 /** Programs in the demo image for users who open a shell in a container. */
 const programs = ['sh', 'cat', 'echo', 'env', 'hostname', 'id', 'ls', 'ps', 'sleep'];
+const namespace = 'default';
+const startTimeoutMs = 120_000;
 const curlTimeoutMs = 30_000;
 
 /** Builds the demo image from programs of this host. The runtime must have the base image. */
@@ -27,23 +32,24 @@ export async function buildDemoImage(runtime: HostRuntime): Promise<string> {
 }
 
 /** Deploys the demo, and waits until its pods are ready. */
-export async function deployDemo(paths: ClusterPaths): Promise<string> {
+export async function deployDemo(paths: ClusterPaths, client: RestClient): Promise<string> {
+  // The demo is applied as a user would do it, so that the user can apply a changed copy without conflicts.
   await runWherry(paths, ['apply', '-f', deployFilePath('demo/demo.yaml')]);
-  await runWherry(paths, ['rollout', 'status', 'deployment/demo', '--timeout=120s']);
+  await waitForWorkloads(client, [{ kind: 'Deployment', metadata: { name: 'demo', namespace } }], {
+    timeoutMs: startTimeoutMs,
+  });
   return '3 replicas';
 }
 
 /** Requests the demo through its cluster IP and its NodePort. */
 export async function curlDemo(
-  paths: ClusterPaths,
+  client: RestClient,
   nodeIp: string,
 ): Promise<{ clusterUrl: string; nodeUrl: string; answer: string }> {
-  const [clusterIp, nodePort] = await Promise.all([
-    runWherry(paths, ['get', 'service', 'demo', '-o', 'jsonpath={.spec.clusterIP}']),
-    runWherry(paths, ['get', 'service', 'demo-nodeport', '-o', 'jsonpath={.spec.ports[0].nodePort}']),
-  ]);
-  const clusterUrl = new URL(`http://${joinHostPort(clusterIp, 80)}`).origin;
-  const nodeUrl = `http://${joinHostPort(nodeIp, nodePort)}`;
+  const specOf = async (name: string) => (await client.resource(services).get(name, { namespace })).spec;
+  const [{ clusterIP = '' }, { ports = [] }] = await Promise.all([specOf('demo'), specOf('demo-nodeport')]);
+  const clusterUrl = new URL(`http://${joinHostPort(clusterIP, 80)}`).origin;
+  const nodeUrl = `http://${joinHostPort(nodeIp, ports[0]?.nodePort ?? 0)}`;
   const answer = await curl(clusterUrl);
   await curl(nodeUrl);
   return { clusterUrl, nodeUrl, answer };

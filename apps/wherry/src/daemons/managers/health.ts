@@ -5,7 +5,7 @@ import { readEndpoint } from '../endpoint.ts';
 import type { DaemonManager } from './daemon-manager.ts';
 
 const requestTimeoutMs = 4_000;
-const minPauseMs = 20;
+const minPauseMs = 100;
 const maxPauseMs = 3_000;
 
 export interface HealthLimits {

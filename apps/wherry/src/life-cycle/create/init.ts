@@ -32,7 +32,8 @@ import {
   apiserverUrlsForHost,
   prepareControlPlane,
   joinEndpoint,
-  startControlPlane,
+  startApiservers,
+  startControllers,
 } from '../steps/start-control-plane.ts';
 import { beginSetup, updateAddOns } from '../steps/start-daemons.ts';
 import { startNode } from '../steps/start-node.ts';
@@ -110,7 +111,8 @@ export async function startFirstControlPlane(paths: ClusterPaths, host: Host, st
   const context = beginSetup(paths, host, progress);
   const apiservers = [joinHostPort(host.nodeIp, apiPort)];
   await prepareControlPlane(context, apiservers);
-  await startControlPlane(context);
+  await startApiservers(context);
+  await startControllers(context);
   await using admin = hostAdminClient(paths);
   const caPem = readCaCertificate(paths);
   await progress.step('bootstrap token and permissions', async () => {

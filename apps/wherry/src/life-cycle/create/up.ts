@@ -1,4 +1,5 @@
 import { isBundle, userFacingCommand } from '@wherry/bundle/program-path';
+import type { RestClient } from '@wherry/client';
 import { addOns } from '../../add-ons/add-on-list.ts';
 import { buildDemoImage, curlDemo, demoImage, deployDemo } from '../../add-ons/images/demo.ts';
 import { recordImage } from '../../add-ons/images/image-record.ts';
@@ -21,7 +22,6 @@ import type { Component } from '../../config/host.ts';
 import { type NetworkFlags, networkFlagProblems, withNetworkFlags } from '../../config/network-flags.ts';
 import type { Settings } from '../../config/settings.ts';
 import { warmCompileCache } from '../../daemons/compile-cache.ts';
-import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { readUpRuntime, runtimeChangeProblems, runtimeProblems, writeUpRuntime } from '../../host/choose-runtime.ts';
 import { lockHost, isHostLocked } from '../../host/files/host-lock.ts';
 import { countControlPlanes, readHost } from '../../host/host.ts';
@@ -29,7 +29,7 @@ import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.
 import { hostNetworks } from '../../host/network/host-address.ts';
 import { chooseAddresses, waitForAddresses } from '../../host/network/node-addresses.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import { Progress } from '../../host/progress.ts';
+import { Progress, runInBackground } from '../../host/progress.ts';
 import { playHint, requireRootOnLinux } from '../../host/requirements.ts';
 import { readUpSettings, writeUpSettings, singleHost } from '../../host/single-host.ts';
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
@@ -38,7 +38,7 @@ import { describeStoreStatus } from '../../store/join-store.ts';
 import { requireStore } from '../../store/missing-store.ts';
 import { requireFurtherStores } from '../../store/read-store.ts';
 import { checkClusterNetwork, warnAboutHost } from '../steps/check-host.ts';
-import { hostAdminClient, prepareControlPlane, startControlPlane, hasStoreData } from '../steps/start-control-plane.ts';
+import { hostAdminClient, prepareControlPlane, startApiservers, hasStoreData } from '../steps/start-control-plane.ts';
 import {
   checkPendingRestarts,
   type SetupContext,
@@ -112,11 +112,12 @@ export async function up(options: UpOptions): Promise<void> {
   if (existingCount === 0)
     writeUpSettings(paths, { cluster: { ...defaultClusterConfiguration(), networking: host.cluster.networking } });
   await prepareControlPlane(context);
-  await progress.step('compile cache', () => warmCompileCache(paths, hostDaemons(paths, host)));
+  await progress.step('compile cache', () => warmCompileCache());
   await checkPendingRestarts(context);
   await context.daemons.replaceSupervisor({ always: true });
-  await startControlPlane(context);
-  await startDaemons(context, ['kubelet', 'kube-proxy']);
+  await startApiservers(context);
+  const demoImageBuilt = options.demo ? runInBackground(context.images.base().then(buildDemoImage)) : undefined;
+  await startDaemons(context, ['controller-manager', 'scheduler', 'kubelet', 'kube-proxy']);
   // Settings with which a daemon does not start are not used again.
   writeUpSettings(paths, host);
   if (controlPlanes > 1) await progress.step('store', () => describeStoreStatus(paths));
@@ -124,7 +125,7 @@ export async function up(options: UpOptions): Promise<void> {
   await waitForNode(context, admin);
   const [dns] = await updateAddOns(context, admin, firstAddOns);
   const kubeconfig = mergeIntoUserKubeconfig(paths);
-  if (options.demo) await runDemo(context);
+  if (demoImageBuilt !== undefined) await runDemo(context, admin, demoImageBuilt);
   await allowCertificateRotation(admin);
   const others = addOns.map(({ name }) => name).filter((name) => !firstAddOns.includes(name));
   await updateAddOns(context, admin, others);
@@ -151,13 +152,16 @@ function chooseSettings(paths: ClusterPaths, { settings, network = {} }: UpOptio
   return { ...given, ...(isNew ? { cluster } : withGivenCluster(readUpSettings(paths), cluster)) };
 }
 
-async function runDemo({ paths, host, images, progress }: SetupContext): Promise<void> {
-  const runtime = await images.base();
-  await progress.step('demo image', () => buildDemoImage(runtime));
+async function runDemo(
+  { paths, host, progress }: SetupContext,
+  admin: RestClient,
+  imageBuilt: () => Promise<string>,
+): Promise<void> {
+  await progress.step('demo image', imageBuilt);
   recordImage(paths, demoImage);
-  await progress.step('demo', () => deployDemo(paths));
+  await progress.step('demo', () => deployDemo(paths, admin));
   await progress.step('demo answers', async () => {
-    const { clusterUrl, nodeUrl, answer } = await curlDemo(paths, host.nodeIp);
+    const { clusterUrl, nodeUrl, answer } = await curlDemo(admin, host.nodeIp);
     return `${clusterUrl} and ${nodeUrl} return "${answer}"`;
   });
 }

@@ -6,7 +6,6 @@ import { blockingProblems, failOnProblems } from '../../checks/host-checks.ts';
 import { checkProxyModules } from '../../checks/host/network-support.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { warmCompileCache } from '../../daemons/compile-cache.ts';
-import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { requireFamilies } from '../../host/network/node-addresses.ts';
 import { type HostProgram, hostPrograms, isOnPath } from '../../host/packages.ts';
@@ -33,12 +32,9 @@ export async function upNamed(request: ClusterRequest): Promise<string> {
   using _lock = await lockCluster(request.name);
   const progress = new Progress();
   const cluster = await withMachineLock(() => claim(request, progress));
-  const { name, nodes, settings } = cluster.record;
+  const { name, nodes } = cluster.record;
   const isNew = nodes.every(({ hasJoined }) => !hasJoined);
-  const { paths, address } = cluster.node(nodes[0]!);
-  await progress.step('compile cache', () =>
-    warmCompileCache(paths, hostDaemons(paths, singleHost(1, settings, address))),
-  );
+  await progress.step('compile cache', () => warmCompileCache());
   await startNodes(cluster, nodes, progress).catch((cause: Error) => {
     const choices = `Run the command again to continue, or "wherry down --name ${name}" to remove the cluster`;
     throw new Error(`${cause.message}\n${choices}`, { cause });

@@ -60,8 +60,8 @@ export function apiserverUrlsForHost(host: Host, apiservers: readonly string[]):
   return [...new Set([...controlPlanesOf(host).map(({ url }) => url), ...apiserverUrls(host.cluster, apiservers)])];
 }
 
-/** Starts the apiservers of a host that creates the store, or has created it, and then the controllers. */
-export async function startControlPlane(context: SetupContext): Promise<void> {
+/** Starts the apiservers of a host that creates the store, or has created it. */
+export async function startApiservers(context: SetupContext): Promise<void> {
   const { paths, host } = context;
   const planes = controlPlanesOf(host).map((plane) => ({ plane, component: hostDaemon(paths, host, plane.name) }));
   // Apiservers that have data are started together, because none of them becomes ready before the store has a quorum.
@@ -75,12 +75,11 @@ export async function startControlPlane(context: SetupContext): Promise<void> {
   await using admin = hostAdminClient(paths);
   if (readAdminGroup(paths) !== mastersGroup) await ensureAdminBinding(admin);
   await updateAdminKubeconfig(paths, admin);
-  await startControllers(context);
 }
 
 /** Starts the controller manager and the scheduler, which need a running apiserver. */
-export function startControllers(context: SetupContext): Promise<void> {
-  return startDaemons(context, ['controller-manager', 'scheduler']);
+export async function startControllers(context: SetupContext): Promise<void> {
+  await startDaemons(context, ['controller-manager', 'scheduler']);
 }
 
 export function hostAdminClient(paths: ClusterPaths): RestClient {

@@ -95,10 +95,27 @@ export async function startDaemon(
   return result;
 }
 
-/** Starts all daemons of this host that run one of the programs, one after another. */
-export async function startDaemons(context: DaemonContext, programs: readonly DaemonName[]): Promise<void> {
-  for (const component of hostDaemons(context.paths, context.host))
-    if (programs.includes((component.app ?? component.name) as DaemonName)) await startDaemon(context, component);
+/**
+ * Starts all daemons of this host that run one of the programs, and waits until they are healthy. If none of them runs,
+ * they start together. Otherwise they are replaced one after another, so that a failure leaves the others running.
+ * @returns what was done, by the name of the daemon
+ */
+export async function startDaemons(
+  context: DaemonContext,
+  programs: readonly DaemonName[],
+): Promise<Map<string, string>> {
+  const components = hostDaemons(context.paths, context.host).filter(({ app, name }) =>
+    programs.includes((app ?? name) as DaemonName),
+  );
+  const states = await context.daemons.list(components.map(({ name }) => name));
+  const results = new Map<string, string>();
+  if (states.every(({ state }) => state === 'stopped'))
+    for (const component of components) results.set(component.name, await runDaemon(context, component));
+  for (const component of components) {
+    const run = async (): Promise<string> => results.get(component.name) ?? runDaemon(context, component);
+    results.set(component.name, await startDaemon(context, component, run));
+  }
+  return results;
 }
 
 /** Updates the add-ons with the given names, or all, to the version of this program. */

@@ -3,13 +3,13 @@ import { isTemporaryFailure, type RestClient } from '@wherry/client';
 import { kubeProxyIdentity, requestClientCertificate } from '../../certs/bootstrap/request-client-certificate.ts';
 import { findNode, isNodeReadySince } from '../../checks/node-state.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
-import { bootstrapKubeconfigPath, hostDaemon } from '../../daemons/host-daemons.ts';
+import { bootstrapKubeconfigPath } from '../../daemons/host-daemons.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import { alreadyRunning } from '../../daemons/managers/daemon-manager.ts';
 import { waitForDaemon } from '../../daemons/managers/health.ts';
 import { certificateUser, writeKubeconfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { joinWireguard } from './join-wireguard.ts';
-import { type DaemonContext, startDaemon, type SetupContext, startDaemons } from './start-daemons.ts';
+import { type DaemonContext, type SetupContext, startDaemons } from './start-daemons.ts';
 
 export interface NodeCredentials {
   /** CA certificate of the cluster (PEM). */
@@ -27,17 +27,16 @@ export async function startNode(
 ): Promise<void> {
   const { paths, host, progress } = context;
   writeKubeconfig(paths, 'bootstrap-kubelet', caPem, servers, { token });
-  const startMs = Date.now();
-  const result = await startDaemon(context, hostDaemon(paths, host, 'kubelet'));
   if (!existsSync(kubeconfigPath(paths, 'kube-proxy')))
     await progress.step('certificate of kube-proxy', async () => {
       const pair = await requestClientCertificate(bootstrap, kubeProxyIdentity);
       writeKubeconfig(paths, 'kube-proxy', caPem, servers, certificateUser(pair));
     });
-  await startDaemons(context, ['kube-proxy']);
+  const startMs = Date.now();
+  const results = await startDaemons(context, ['kubelet', 'kube-proxy']);
   await chooseServiceManager(paths).scheduleMaintenance();
   // The Node may still have the condition Ready from an earlier installation, so only a newer heartbeat counts.
-  await waitForNode(context, bootstrap, result === alreadyRunning ? 0 : startMs);
+  await waitForNode(context, bootstrap, results.get('kubelet') === alreadyRunning ? 0 : startMs);
   if (host.cluster.podNetwork.backend === 'wireguard') await joinWireguard(context, bootstrap);
   // The bootstrap token is deleted from this host, because the kubelet has its certificate now.
   rmSync(bootstrapKubeconfigPath(paths), { force: true });

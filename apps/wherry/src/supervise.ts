@@ -3,6 +3,7 @@ import { writeSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { freeMemoryWhenIdle } from '@wherry/daemon/free-memory';
 import { livenessTimeoutMs } from './daemons/supervisor/liveness-monitor.ts';
 import { Supervisor } from './daemons/supervisor/supervisor.ts';
 import { unlessFailing } from './host/expected-errors.ts';
@@ -18,6 +19,7 @@ const { values: flags } = parseArgs({
   },
 });
 
+freeMemoryWhenIdle();
 if (flags['network-of'] !== undefined) {
   const { keepNetwork } = await import('./life-cycle/named-clusters/network-keeper.ts');
   await keepNetwork(flags['network-of'], writeLogLine);

@@ -1,7 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { Secret } from '@wherry/api';
-import { readFileIfPresent } from '@wherry/pki';
+import { readFileIfPresent } from '@wherry/pki/files';
 import type { Logger } from '../logger.ts';
 import { withDefaultTag } from '../runtime/image-name.ts';
 import type { ImageService, Image } from '../runtime/image-service.ts';

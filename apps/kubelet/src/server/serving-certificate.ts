@@ -1,6 +1,5 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createCa, issue } from '@wherry/pki';
 import { writeFileAtomically } from '@wherry/basics';
 import { parseCertificate, type CertificateWithKey } from '../bootstrap/certificate-with-key.ts';
 import type { Logger } from '../logger.ts';
@@ -42,6 +41,8 @@ export async function selfSignedCertificate(
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT')
       log.warn({ path: files.cert, reason: (error as Error).message }, 'damaged file will be replaced');
   }
+  // Only the first start needs the X.509 library, which is large.
+  const { createCa, issue } = await import('@wherry/pki');
   const created = await issue(await createCa(`${node.name}-ca`), {
     commonName: node.name,
     dnsNames: [node.name],

@@ -8,7 +8,7 @@ import {
   type VolumeRecord,
 } from '@wherry/api';
 import { writeFileAtomically } from '@wherry/basics';
-import { readFileIfPresent } from '@wherry/pki';
+import { readFileIfPresent } from '@wherry/pki/files';
 
 /**
  * Records in a file which claim each PersistentVolume on this host belongs to. `wherry reset` reads these files before

@@ -26,6 +26,7 @@ import { playAndWhy } from './cluster/play.ts';
 import { standalone, standaloneLoad } from './cluster/standalone.ts';
 import { markdownOf, withHeadlines, withMeasurement } from './document.ts';
 import { clusterLimit, clusterLoad } from './large-cluster/cluster-load.ts';
+import { scheduling } from './large-cluster/scheduling.ts';
 import { addOnMemory } from './node/add-on-memory.ts';
 import { criKubelet } from './node/cri-kubelet.ts';
 import { csiPodStart } from './node/csi-pod-start.ts';
@@ -74,6 +75,7 @@ const parts: Record<string, Part> = {
   'control-plane-by-seed': controlPlaneBySeed,
   play: playAndWhy,
   'check-operator': operatorPlans,
+  scheduling,
   'cluster-load': clusterLoad,
   'cluster-limit': clusterLimit,
   dashboard,

@@ -43,3 +43,33 @@ export function quantile(samples: readonly number[], q: number): number {
 }
 
 export const median = (samples: readonly number[]): number => quantile(samples, 0.5);
+
+/** Measures each contender three times, in turns, because the speed of a machine changes. Returns the samples of each. */
+export async function inTurns<T>(contenders: readonly T[], measure: (one: T) => Promise<number>): Promise<number[][]> {
+  const samples = contenders.map((): number[] => []);
+  for (let turn = 0; turn < 3; turn++)
+    for (const [index, one] of contenders.entries()) samples[index]!.push(await measure(one));
+  return samples;
+}
+
+/** Formats the median and the range of samples with two digits, such as `1.4 s (1.3 to 1.9)`. */
+export function medianAndRange(unit: 'ms' | '/s' | 'bytes', samples: readonly number[]): string {
+  const isLong = unit === 'ms' && median(samples) >= 1_000;
+  const [divisor, suffix] =
+    unit === 'bytes' ? [2 ** 20, ' MiB'] : isLong ? [1_000, ' s'] : [1, unit === 'ms' ? ' ms' : unit];
+  const [middle, low, high] = [median(samples), Math.min(...samples), Math.max(...samples)].map((one) =>
+    ratio(one / divisor),
+  );
+  return `${middle}${suffix} (${low} to ${high})`;
+}
+
+/** Returns the cells for the samples of turns, those of their reference, and the ratio of the medians. */
+export function compareTurns(
+  unit: 'ms' | '/s' | 'bytes',
+  samples: readonly number[],
+  reference: readonly number[] | undefined,
+): Row {
+  if (reference === undefined) return [medianAndRange(unit, samples), '', ''];
+  const times = median(samples) / median(reference);
+  return [medianAndRange(unit, samples), medianAndRange(unit, reference), ratio(unit === '/s' ? times : 1 / times)];
+}

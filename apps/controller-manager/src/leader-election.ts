@@ -4,19 +4,21 @@ import { LeaderElector, type RestClient } from '@wherry/client';
 import type { DaemonContext } from '@wherry/daemon';
 import { leaderMetric } from '@wherry/daemon/metrics';
 import type { flags as table } from './options.ts';
+import type { RunControllers } from './start.ts';
 
 /**
- * Runs `work` while this process holds the Lease. If it loses the Lease, the signal of `work` aborts, and the process
- * tries to become the leader again. Upstream's daemon exits instead. This one continues, so it also survives a long
- * failure of the apiserver.
+ * Runs the controllers while this process holds the Lease. If it cannot renew the Lease, they stop, and the process tries
+ * to become the leader again. Upstream's daemon exits instead. The caches are kept until another process has taken the
+ * Lease, so after a long restart of the apiserver the controllers continue without new lists.
  */
 export async function runAsLeader(
   { flags, log, signal, health, metrics }: DaemonContext<typeof table>,
   client: RestClient,
-  work: (leading: AbortSignal) => Promise<void>,
+  open: (signal: AbortSignal) => RunControllers,
 ): Promise<void> {
   const { leaderElectResourceNamespace: namespace, leaderElectResourceName: name } = flags;
   const leads = leaderMetric(metrics, name);
+  let run: RunControllers | undefined;
   const elector = new LeaderElector({
     client,
     lease: { namespace, name },
@@ -24,9 +26,11 @@ export async function runAsLeader(
     leaseDurationMs: flags.leaderElectLeaseDuration,
     renewDeadlineMs: flags.leaderElectRenewDeadline,
     retryPeriodMs: flags.leaderElectRetryPeriod,
-    onStartedLeading(leading) {
+    onStartedLeading(leading, tenure) {
       leads(true);
-      return work(leading);
+      if (run === undefined) tenure.addEventListener('abort', () => (run = undefined));
+      run ??= open(AbortSignal.any([signal, tenure]));
+      return run(leading);
     },
     onStoppedLeading(lost) {
       leads(false);

@@ -11,7 +11,7 @@ import { ManifestsController } from './manifests/controller.ts';
 import { flags } from './options.ts';
 import { readControllerFiles } from './read-files.ts';
 import { serveHealthAndMetrics } from './serving.ts';
-import { runControllers } from './start.ts';
+import { openControllers } from './start.ts';
 
 runDaemon({
   name: 'controller-manager',
@@ -29,19 +29,18 @@ runDaemon({
     await using client = new RestClient({ ...config, userAgent: 'kube-controller-manager' }, { observe });
     void followServers(client, { kubeconfig: options.kubeconfig, signal, log });
     const files = await readControllerFiles(options);
-    // Each time this process becomes the leader, it creates new controllers, because their state may be outdated.
+    // Each time this process follows another leader, it creates new controllers, because their state may be outdated.
     const wanted = () => selectControllers(createControllers(options, files), options.controllers);
     // Unknown names are reported at the start, and not only by the leader.
     const names = wanted().map(({ name }) => name);
     const observeQueue = addControllerChecks(context.health, names, queueMetrics(metrics));
     await using _server = await serveHealthAndMetrics(context, client);
-    const work = (leading: AbortSignal): Promise<void> =>
-      runControllers({ client, controllers: wanted(), log, observeQueue }, leading);
+    const open = (until: AbortSignal) => openControllers({ client, controllers: wanted(), log, observeQueue }, until);
     const { manifestsDir: folder, manifestsKubeconfig: kubeconfig, manifestsSyncPeriod: syncPeriodMs } = options;
     const manifests =
       folder && kubeconfig ? new ManifestsController({ folder, kubeconfig, client, log, syncPeriodMs }) : undefined;
     await Promise.all([
-      options.leaderElect ? runAsLeader(context, client, work) : work(signal),
+      options.leaderElect ? runAsLeader(context, client, open) : open(signal)(signal),
       manifests?.run(signal),
     ]);
   },

@@ -31,12 +31,16 @@ const maxGapMs = 10_000;
  */
 const gapFactor = 10;
 
+/** Runs controllers until the signal aborts, and can be called again then. Calls `ready` when all caches have synced. */
+export type RunControllers = (working: AbortSignal, ready?: () => void) => Promise<void>;
+
 /** Runs the controllers with shared informers until the signal aborts. Calls `ready` when all caches have synced. */
-export async function runControllers(
-  options: ControllersOptions,
-  signal: AbortSignal,
-  ready?: () => void,
-): Promise<void> {
+export function runControllers(options: ControllersOptions, signal: AbortSignal, ready?: () => void): Promise<void> {
+  return openControllers(options, signal)(signal, ready);
+}
+
+/** Fills the caches of the controllers, and keeps them and the queues up to date until the signal aborts. */
+export function openControllers(options: ControllersOptions, signal: AbortSignal): RunControllers {
   const { client, log, clock = systemClock } = options;
   // Discovery lists the preferred version first. The order is reversed because the last entry for a name remains in the
   // map.
@@ -61,19 +65,52 @@ export async function runControllers(
         clock,
       }),
   );
+  const synced = Promise.withResolvers<void>();
+  const watching = watchInputs({ runners, informers, live, log }, signal, synced.resolve);
+  // A run also rejects with this error, but there may be none.
+  watching.catch((error: unknown) => log.error({ err: error }, 'caches stopped'));
+  signal.addEventListener('abort', () => runners.forEach((runner) => runner.close()));
+  return async (working, ready) => {
+    const stop = AbortSignal.any([working, signal]);
+    const stopped = new Promise<void>((resolve) =>
+      stop.aborted ? resolve() : stop.addEventListener('abort', () => resolve()),
+    );
+    await Promise.race([synced.promise, watching, stopped]);
+    if (stop.aborted) return;
+    log.info({ controllers: options.controllers.map(({ name }) => name) }, 'controllers started');
+    ready?.();
+    await Promise.all([...runners.map((runner) => runner.run(stop)), Promise.race([watching, stopped])]);
+    if (signal.aborted) await watching;
+    await recorders.flush();
+  };
+}
+
+/** Runs the informers and the discovery until the signal aborts. */
+async function watchInputs(
+  {
+    runners,
+    informers,
+    live,
+    log,
+  }: { runners: ControllerRunner[]; informers: Informers; live: LiveReader; log: Logger },
+  signal: AbortSignal,
+  synced: () => void,
+): Promise<void> {
   const discovering = runners.filter(({ controller }) => controller.inputsOf !== undefined);
   const definitions = new Definitions();
-  if (discovering.length > 0) {
-    informers.addHandler(customResourceDefinitions, definitions);
-    await discoverOnce(live, discovering, informers, log, signal);
+  try {
+    if (discovering.length > 0) {
+      informers.addHandler(customResourceDefinitions, definitions);
+      await discoverOnce(live, discovering, informers, log, signal);
+    }
+    await informers.start(signal);
+    synced();
+    const rediscovering =
+      discovering.length > 0 ? rediscover(live, discovering, informers, definitions, log, signal) : undefined;
+    await Promise.all([informers.stopped(), rediscovering]);
+  } catch (error) {
+    if (error !== signal.reason) throw error;
   }
-  await informers.start(signal);
-  log.info({ controllers: options.controllers.map(({ name }) => name) }, 'controllers started');
-  ready?.();
-  const rediscovering =
-    discovering.length > 0 ? rediscover(live, discovering, informers, definitions, log, signal) : undefined;
-  await Promise.all([...runners.map((runner) => runner.run(signal)), informers.stopped(), rediscovering]);
-  await recorders.flush();
 }
 
 /** The event recorders of the controllers, one for each component. */

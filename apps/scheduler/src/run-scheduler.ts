@@ -47,10 +47,17 @@ export async function runSchedulerWith(
   const elected = Promise.withResolvers<void>();
   if (isWatching) elected.resolve();
   const watching = elected.promise.then(() => informers.run(all));
-  const leading = lead(context, client, async (leader) => {
+  let currentIn: AbortSignal | undefined;
+  const leading = lead(context, client, async (leader, tenure) => {
     isWatching = true;
     elected.resolve();
-    await (informers.hasSynced ? informers.catchUp(leader) : informers.waitForSync(leader));
+    // Within one tenure, the scheduler knows all bindings, because it has sent them.
+    if (currentIn !== tenure) {
+      await (informers.hasSynced ? informers.catchUp(leader) : informers.waitForSync(leader));
+      if (leader.aborted) return;
+      scheduler.forgetUnconfirmed();
+      currentIn = tenure;
+    }
     log.info('scheduling');
     await scheduler.run(leader);
   });
@@ -68,9 +75,9 @@ export async function runSchedulerWith(
 async function lead(
   { flags, log, signal, health, metrics }: DaemonContext<typeof table>,
   client: RestClient,
-  work: (signal: AbortSignal) => Promise<void>,
+  work: (signal: AbortSignal, tenure: AbortSignal) => Promise<void>,
 ): Promise<void> {
-  if (!flags.leaderElect) return work(signal);
+  if (!flags.leaderElect) return work(signal, signal);
   const leads = leaderMetric(metrics, flags.leaderElectResourceName);
   const elector = new LeaderElector({
     client,
@@ -79,9 +86,9 @@ async function lead(
     leaseDurationMs: flags.leaderElectLeaseDuration,
     renewDeadlineMs: flags.leaderElectRenewDeadline,
     retryPeriodMs: flags.leaderElectRetryPeriod,
-    onStartedLeading(leader) {
+    onStartedLeading(leader, tenure) {
       leads(true);
-      return work(leader);
+      return work(leader, tenure);
     },
     onStoppedLeading(lost) {
       leads(false);

@@ -91,6 +91,11 @@ export class Scheduler {
     this.#clock.workers?.delete(this);
   }
 
+  /** Lets pods whose binding is unconfirmed get a new node. Another leader may have given their place to other pods. */
+  forgetUnconfirmed(): void {
+    for (const key of [...this.#unconfirmed.keys()]) this.#endUnconfirmed(key, undefined);
+  }
+
   /** Whether no pod can be scheduled now and no write is running. */
   get isIdle(): boolean {
     const isWaiting = [...this.#slots.values()].some((slots) => !slots.isIdle);

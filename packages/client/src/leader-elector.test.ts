@@ -156,6 +156,41 @@ test('stops leading if it cannot renew the Lease in time, and can be a candidate
   expect(log).toEqual(['leads', 'lost', 'leads', 'stopped']);
 });
 
+test.for([
+  ['continues if the Lease is unchanged', 'a', true],
+  ['ends if another candidate has led and released the Lease', '', false],
+  ['ends if the Lease was deleted', undefined, false],
+])('after a failure of the apiserver, the tenure %s', async ([, holder, continues]) => {
+  const state = { broken: false } as { lease?: Lease; broken: boolean };
+  await using server = await startFakeServer(leaseServer(state));
+  await using client = new RestClient(server.config);
+  const tenures: AbortSignal[] = [];
+  let firstHadEnded: boolean | undefined;
+  const stop = new AbortController();
+  const elector = new LeaderElector({
+    client,
+    lease: { namespace: 'n', name: 'x' },
+    identity: 'a',
+    ...timing,
+    async onStartedLeading(leading, tenure) {
+      if (tenures.push(tenure) === 1) state.broken = true;
+      else stop.abort();
+      firstHadEnded = tenures[0].aborted;
+      await eventually(() => leading.aborted);
+    },
+    onStoppedLeading: () => undefined,
+  });
+  await elector.run(stop.signal);
+  const changed = {
+    metadata: { ...state.lease.metadata, resourceVersion: '50' },
+    spec: { ...state.lease.spec, holderIdentity: holder },
+  };
+  Object.assign(state, { broken: false, lease: holder === undefined ? undefined : changed });
+  await elector.run(stop.signal);
+  expect([tenures[0] === tenures[1], firstHadEnded]).toEqual([continues, !continues]);
+  expect(tenures[1].aborted).toBe(true);
+});
+
 test('treats work that rejects with the abort reason as ended normally', async () => {
   const state = { broken: false } as { lease?: Lease; broken: boolean };
   await using server = await startFakeServer(leaseServer(state));

@@ -16,8 +16,13 @@ export interface LeaderElectorOptions {
   readonly retryPeriodMs?: number | undefined;
   /** Clock for renewals and for the age of Leases. Request timeouts always use the system clock. */
   readonly clock?: Clock | undefined;
-  /** Runs the work of the leader. The signal aborts when leadership is lost or the elector is stopped. */
-  onStartedLeading(signal: AbortSignal): Promise<void>;
+  /**
+   * Runs the work of the leader.
+   * @param signal aborts when leadership is lost or the elector is stopped
+   * @param tenure aborts when the elector is stopped, or finds that the Lease is no longer its own. A leader that only
+   *   could not reach the apiserver gets the same signal again. No other leader has worked since, so it can keep its state.
+   */
+  onStartedLeading(signal: AbortSignal, tenure: AbortSignal): Promise<void>;
   /**
    * Called after the work has ended. `lost` is true if this candidate could not renew the Lease, so that another
    * candidate may already be the leader.
@@ -38,6 +43,7 @@ export class LeaderElector {
   #lease: Lease | undefined;
   #observed: ObservedLease | undefined;
   #reportedLeader = '';
+  #tenure: AbortController | undefined;
   /** Time of the last renewal while the work of a leader runs. */
   #renewedMs: number | undefined;
 
@@ -67,11 +73,12 @@ export class LeaderElector {
 
   /** Waits for leadership and leads. Returns when leadership is lost or the signal aborts, and can be called again. */
   async run(signal: AbortSignal): Promise<void> {
-    if (!(await this.#acquire(signal))) return;
+    if (!(await this.#acquire(signal))) return this.#endTenure();
+    this.#tenure ??= new AbortController();
     const leadership = new AbortController();
     let failure: unknown;
     const work = this.#options
-      .onStartedLeading(leadership.signal)
+      .onStartedLeading(leadership.signal, this.#tenure.signal)
       .catch((error: unknown) => {
         // Work that is aborted usually rejects with the abort reason, which is no failure.
         if (!leadership.signal.aborted || error !== leadership.signal.reason)
@@ -82,7 +89,10 @@ export class LeaderElector {
     leadership.abort();
     await work;
     this.#renewedMs = undefined;
-    if (!lost) await this.#releaseLease();
+    if (!lost) {
+      this.#endTenure();
+      await this.#releaseLease();
+    }
     this.#options.onStoppedLeading(lost);
     if (failure !== undefined) throw failure;
   }
@@ -141,6 +151,7 @@ export class LeaderElector {
       const current = await this.#get(signal);
       this.#observed = observeLease(this.#observed, current?.spec, this.#clock.monotonicMs());
       this.#lease = current;
+      if (!this.isLeader) this.#endTenure();
       if (!mayAcquire(this.#observed, identity, this.#clock.monotonicMs())) return false;
       await (current === undefined ? this.#create(signal) : this.#update(current, signal));
       return true;
@@ -192,6 +203,11 @@ export class LeaderElector {
     } catch (error) {
       this.#options.onError?.(error);
     }
+  }
+
+  #endTenure(): void {
+    this.#tenure?.abort();
+    this.#tenure = undefined;
   }
 
   #reportNewLeader(): void {

@@ -221,11 +221,13 @@ export class WatchCache {
   /** Adds an object while the cache is being filled. */
   load(entry: Entry): void {
     const { key } = entry;
-    entry.keep();
     this.#entries.insert(entry);
     this.#entryBytes += entry.byteLength;
     this.#reindex(key, undefined, entry);
     for (const observer of this.#observers) observer.changed(key, entry, undefined);
+    // Few of the loaded objects are needed soon, and V8 frees a new object much faster than an old one.
+    entry.release();
+    entry.keep();
   }
 
   apply(key: string, revision: number, value: Uint8Array | undefined): void {

@@ -7,7 +7,6 @@ import { afterMicrotasks } from './time-slices.ts';
 const burstMs = 8;
 
 let burstSinceMs: number | undefined;
-const held: (() => void)[] = [];
 
 /**
  * Returns true if the requests in this iteration of the event loop have used up their time. The next request must then
@@ -25,20 +24,25 @@ export function isRequestTimeUsedUp(): boolean {
  * Waits for a later iteration of the event loop. Requests continue in the order of their calls. They do not wait for
  * the tasks that call nextTimeSlice().
  */
-export function afterRequestBurst(): Promise<void> {
-  return new Promise((resolve) => {
-    if (held.push(resolve) === 1) setImmediate(releaseHeld);
-  });
-}
+export const afterRequestBurst = waitingLine(1);
 
-/** Continues waiting requests until burstMs is over. The remaining ones continue in the next iteration. */
-function releaseHeld(): void {
-  const startMs = performance.now();
-  const release = (): void => {
+/**
+ * Waits for the other writes that arrive in this iteration of the event loop. Writes that start together take each step
+ * one after another, while its code is in the caches of the CPU. That saves about a third of their time.
+ */
+export const startWithOtherWrites = waitingLine(32);
+
+/** Continues waiting requests in groups until burstMs is over. The remaining ones continue in the next iteration. */
+function waitingLine(groupSize: number): () => Promise<void> {
+  const held: (() => void)[] = [];
+  const release = (startMs = performance.now()): void => {
     if (held.length === 0) return;
-    if (performance.now() - startMs > burstMs) return void setImmediate(releaseHeld);
-    held.shift()!();
-    afterMicrotasks(release);
+    if (performance.now() - startMs > burstMs) return void setImmediate(() => release());
+    for (const resume of held.splice(0, groupSize)) resume();
+    afterMicrotasks(() => release(startMs));
   };
-  release();
+  return () =>
+    new Promise((resolve) => {
+      if (held.push(resolve) === 1) setImmediate(() => release());
+    });
 }

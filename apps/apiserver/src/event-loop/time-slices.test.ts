@@ -1,7 +1,7 @@
 import type { Steps } from '@wherry/apimachinery';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { waitUntilRested } from '../testing/rested-event-loop.ts';
-import { afterRequestBurst, isRequestTimeUsedUp } from './request-bursts.ts';
+import { afterRequestBurst, isRequestTimeUsedUp, startWithOtherWrites } from './request-bursts.ts';
 import { isResting, isTimeSliceOver, nextTimeSlice, pause, pauseIfBlocking, runWithPauses } from './time-slices.ts';
 
 /** A clock that advances by a millisecond with each call, so that the speed of the machine does not matter. */
@@ -93,6 +93,32 @@ test('paused tasks do not run their long steps in one iteration, even if they aw
     nowMs += 60;
   };
   await Promise.all([task(), task(), task()]);
+  expect(events).toEqual(['step', 'other', 'step', 'other', 'step']);
+});
+
+test('writes that start together take their short steps in turns', async () => {
+  const steps: string[] = [];
+  const write = async (name: string): Promise<void> => {
+    await startWithOtherWrites();
+    for (const step of ['decode', 'validate']) {
+      await pauseIfBlocking();
+      steps.push(`${step} ${name}`);
+    }
+  };
+  await Promise.all([write('a'), write('b')]);
+  expect(steps).toEqual(['decode a', 'decode b', 'validate a', 'validate b']);
+});
+
+test('writes that start together do not run their long steps in one iteration', async () => {
+  const events: string[] = [];
+  const write = async (): Promise<void> => {
+    await startWithOtherWrites();
+    await pauseIfBlocking();
+    events.push('step');
+    setImmediate(() => events.push('other'));
+    nowMs += 60;
+  };
+  await Promise.all([write(), write(), write()]);
   expect(events).toEqual(['step', 'other', 'step', 'other', 'step']);
 });
 

@@ -45,6 +45,7 @@ const blockingMs = 50;
 const maxRestMs = 1_000;
 
 let stepsSinceMs: number | undefined;
+const beforeStep: (() => void)[] = [];
 const paused: (() => void)[] = [];
 let isResuming = false;
 let restEndsMs = 0;
@@ -67,11 +68,21 @@ export function isResting(): boolean {
 }
 
 /**
- * Call this before a step whose time depends on the size of an object. It returns a promise if earlier steps have
- * blocked the event loop. Paused tasks continue in the order of their calls.
+ * Await this before a step whose time depends on the size of an object. It waits if earlier steps have blocked the event
+ * loop. Tasks continue in the order of their calls.
  */
-export function pauseIfBlocking(): Promise<void> | undefined {
-  return isBlocking() ? pause() : undefined;
+export function pauseIfBlocking(): Promise<void> {
+  return new Promise((resolve) => {
+    if (beforeStep.push(resolve) === 1) void Promise.resolve().then(beginStep);
+  });
+}
+
+/** Checks the time for one task, and for the next one only after that step. Otherwise all would pass at once. */
+function beginStep(): void {
+  const resume = beforeStep.shift()!;
+  if (isBlocking()) void pause().then(resume);
+  else resume();
+  if (beforeStep.length > 0) void Promise.resolve().then(beginStep);
 }
 
 /** Waits until the paused tasks have had their turn. */
@@ -106,9 +117,7 @@ export function afterMicrotasks(callback: () => void): void {
 /** Runs the steps of a computation, and lets other requests run between them if they take long. */
 export async function runWithPauses<T>(steps: Steps<T>): Promise<T> {
   for (;;) {
-    // Without a pause, no other task may run between the check and the step.
-    const waiting = pauseIfBlocking();
-    if (waiting !== undefined) await waiting;
+    await pauseIfBlocking();
     const { done, value } = steps.next();
     if (done) return value;
   }

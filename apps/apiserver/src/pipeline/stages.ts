@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance, RouteHandlerMethod } from 'fastify';
 import { allow, identify } from '../access/identify.ts';
-import { afterRequestBurst, isRequestTimeUsedUp } from '../event-loop/request-bursts.ts';
+import { afterRequestBurst, isRequestTimeUsedUp, startWithOtherWrites } from '../event-loop/request-bursts.ts';
 import { isResponseClosed } from '../request/connection.ts';
 import type { Answer, RequestContext } from '../request/context.ts';
 import { requestedTimeoutMs } from '../request/query-values.ts';
@@ -85,8 +85,7 @@ export function handle(handler: RouteHandler): RouteHandlerMethod {
     try {
       if (state.fault !== 'reset') {
         if (state.needsBody) state.body ??= await readBody(state.incoming);
-        // Many bodies can arrive at once. Urgent requests are answered between them.
-        if (state.body !== undefined && isRequestTimeUsedUp()) await afterRequestBurst();
+        if (state.body !== undefined) await startWithOtherWrites();
         state.now = state.clock();
         answer = await handler(state);
       }

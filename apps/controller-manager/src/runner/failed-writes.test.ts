@@ -85,6 +85,12 @@ test('a generated name is used again until the cache shows its object', async ()
   expect(createdNames(await round('pods'))).toEqual([expect.not.stringContaining(name)]);
 });
 
+test('a creation that was aborted at the loss of the Lease is repeated with the same name', async () => {
+  const { round } = start(planning(onePod), 'key');
+  const names = createdNames(await round('pods', AbortSignal.abort().reason));
+  expect(createdNames(await round('pods'))).toEqual(names);
+});
+
 test('the name of a pod of a DaemonSet stays with its node', async () => {
   const { round, cache } = start(daemonSetController(1), 'ns/web');
   const template = { metadata: { labels: { a: 'b' } }, spec: { containers: [] } };

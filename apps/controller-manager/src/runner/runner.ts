@@ -112,17 +112,21 @@ export class ControllerRunner {
     this.#queue.add(key);
   }
 
-  /** Processes the queue until the signal aborts. The informers must have synced before. */
+  /**
+   * Processes the queue until the signal aborts. The informers must have synced before. A later call continues with the
+   * keys that were woken meanwhile.
+   */
   async run(signal: AbortSignal): Promise<void> {
     for (const key of this.controller.keys ?? []) this.wake(key);
     const onError = (key: string, error: unknown): void => {
       if (!isConflictError(error)) this.#options.onError(this.controller.name, key, error);
     };
-    try {
-      await runWorkers(this.#queue, this.controller.workers, (key, stop) => this.#process(key, stop), signal, onError);
-    } finally {
-      this.#queue.shutDown();
-    }
+    await runWorkers(this.#queue, this.controller.workers, (key, stop) => this.#process(key, stop), signal, onError);
+  }
+
+  /** Cancels the timers of delayed keys. The runner cannot run again. */
+  close(): void {
+    this.#queue.shutDown();
   }
 
   #wakeFor({ wakes }: ControllerInput, old: KubeObject | undefined, object: KubeObject | undefined): void {

@@ -24,5 +24,6 @@ export function staysUnconfirmed(error: unknown, sinceMs: number | undefined, no
   if (!(error instanceof BindError) || isNotFound(error.cause)) return false;
   if (sinceMs === undefined) return isUnknownOutcome(error.cause);
   // After a conflict, the watch will report that the pod is bound or deleted.
-  return isConflict(error.cause) || error.cause instanceof ConnectionError || nowMs - sinceMs < maxRejectedMs;
+  const hasNoAnswer = error.cause instanceof ConnectionError || error.cause instanceof DOMException;
+  return isConflict(error.cause) || hasNoAnswer || nowMs - sinceMs < maxRejectedMs;
 }

@@ -72,6 +72,15 @@ test('doubles the back-off up to 30 s and resets it after a working watch', () =
   expect(describeState(state)).toBe('waiting 150 to watch 6');
 });
 
+test('retries a closed port after a few seconds, however long the server is away', () => {
+  let state = stepInformer(initialInformerState, { type: 'listed', resourceVersion: '5' }, 0, 0);
+  for (let i = 0; i < 12; i++) {
+    state = stepInformer(state, { type: 'waited' }, i, 0);
+    state = stepInformer(state, { type: 'watchEnded', failure: 'refused' }, i, 0);
+  }
+  expect(describeState(state)).toBe('waiting 3200 to watch 5');
+});
+
 test('backs off if the server ends each watch immediately', () => {
   expect(
     runInputs([

@@ -28,8 +28,8 @@ export type InformerInput =
   | { readonly type: 'watchEnded'; readonly failure?: InformerFailure | undefined }
   | { readonly type: 'waited' };
 
-/** `expired` is a 410 response, `rejected` another 4xx response, `unavailable` any other failure. */
-export type InformerFailure = 'expired' | 'rejected' | 'unavailable';
+/** `expired` is a 410 response, `rejected` another 4xx response, `refused` a closed port, `unavailable` any other failure. */
+export type InformerFailure = 'expired' | 'rejected' | 'refused' | 'unavailable';
 
 export interface InformerTiming {
   readonly firstDelayMs: number;
@@ -38,6 +38,9 @@ export interface InformerTiming {
   readonly shortWatchMs: number;
 }
 export const informerTiming: InformerTiming = { firstDelayMs: 100, maxDelayMs: 30_000, shortWatchMs: 1_000 };
+
+/** Attempts on a closed port cost a server nothing, so their delay stops growing early. It would prolong each restart. */
+const maxRefusals = 5;
 
 /**
  * The first list uses resourceVersion 0, which the server answers from its cache. A list with an empty resourceVersion
@@ -66,7 +69,7 @@ export function stepInformer(
       if (input.failure === 'expired' && state.resourceVersion !== '') {
         return { name: 'listing', resourceVersion, failures: state.failures };
       }
-      return waiting('list', resourceVersion, state.failures, jitter, timing);
+      return waiting('list', resourceVersion, counted(state.failures, input.failure), jitter, timing);
     }
     case 'progress':
       if (state.name !== 'watching' || input.resourceVersion === state.resourceVersion) return state;
@@ -97,7 +100,11 @@ function afterWatch(
   }
   if (failure === 'rejected') return waiting('list', resourceVersion, failures, jitter, timing);
   if (failure === undefined && wasHealthy) return watching(resourceVersion, nowMs, 0);
-  return waiting('watch', resourceVersion, failures, jitter, timing);
+  return waiting('watch', resourceVersion, counted(failures, failure), jitter, timing);
+}
+
+function counted(failures: number, failure: InformerFailure | undefined): number {
+  return failure === 'refused' ? Math.min(failures, maxRefusals) : failures;
 }
 
 function watching(resourceVersion: string, nowMs: number, failures: number): InformerState {

@@ -15,6 +15,7 @@ import { ObjectStore, type Delta, type Indexers } from './object-store.ts';
 import { shareEqualParts } from './share-equal-parts.ts';
 import { defaultPageSize, listInPages } from '../rest/list-in-pages.ts';
 import type { RestClient } from '../rest/rest-client.ts';
+import { ConnectionError } from '../transport/transport.ts';
 
 export interface InformerOptions<T> {
   readonly namespace?: string | undefined;
@@ -274,7 +275,7 @@ export class Informer<T extends KubeObject> {
     this.#lastError = error;
     if (isExpired(error)) return 'expired';
     if (error instanceof StatusError && error.code >= 400 && error.code < 500 && error.code !== 429) return 'rejected';
-    return 'unavailable';
+    return error instanceof ConnectionError && error.code === 'ECONNREFUSED' ? 'refused' : 'unavailable';
   }
 }
 

@@ -1,10 +1,11 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { defaults, startApiserver } from '@wherry/apiserver';
 import { RestClient } from '@wherry/client';
-import { createControllers, flags as controllerFlags, runControllers } from '@wherry/controller-manager';
+import { createControllers, flags as controllerFlags } from '@wherry/controller-manager';
 import { Health, ZPages, type DaemonContext, type Logger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { openMemoryStore, type WatchEvent } from '@wherry/store';
+import { openControllers } from '../../../../apps/controller-manager/src/start.ts';
 import { runAsLeader } from '../../../../apps/controller-manager/src/leader-election.ts';
 import { defaultConfiguration } from '../../../../apps/scheduler/src/configuration/read-configuration.ts';
 import { flags as schedulerFlags } from '../../../../apps/scheduler/src/options.ts';
@@ -154,7 +155,7 @@ function runDaemon(daemon: Daemon, services: object, client: RestClient): Promis
     return runSchedulerWith(contextOf(schedulerFlags, { securePort: 0 }), client, defaultConfiguration);
   const context = contextOf(controllerFlags, { allocateNodeCidrs: true, clusterCidr: ['10.128.0.0/16'] });
   const { flags, log } = context;
-  return runAsLeader(context, client, (leading) =>
-    runControllers({ client, controllers: createControllers(flags, controllerFiles), log }, leading),
+  return runAsLeader(context, client, (until) =>
+    openControllers({ client, controllers: createControllers(flags, controllerFiles), log }, until),
   );
 }

@@ -128,8 +128,7 @@ async function runRules({ rules, props, isRoot, value, old, path }: Ruled, run: 
   const before = once(() => toCelValue(old, props, isRoot, converted));
   for (const compiled of rules) {
     if (isOver(run)) return;
-    const waiting = pauseIfBlocking();
-    if (waiting !== undefined) await waiting;
+    await pauseIfBlocking();
     const { rule, expression, message } = compiled();
     const usesOldSelf = expression.uses('oldSelf');
     // Without `oldSelf`, an unchanged value is not checked again. With `oldSelf`, there must be an old value.

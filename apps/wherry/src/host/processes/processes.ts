@@ -13,10 +13,12 @@ const timeoutMs = 180_000;
 
 const stopTimeoutMs = 15_000;
 const maxTailBytes = 256 << 10;
+/** Limits of V8's space for young objects. It grows only under load, and an idle daemon releases it. */
+const youngSpacesMb = { apiserver: 32, 'controller-manager': 16, scheduler: 16 };
 
 /**
- * Returns environment variables that reduce the memory of a daemon. V8's space for young objects is small, except in an
- * apiserver, which would spend a fifth of its time on collections under load. --expose-gc lets idle daemons release
+ * Returns environment variables that reduce the memory of a daemon. V8's space for young objects is small, except in the
+ * control plane, which would spend a fifth of its time on collections under load. --expose-gc lets idle daemons release
  * memory. One malloc arena replaces one for each thread.
  * @param command command line of the daemon
  */
@@ -24,7 +26,7 @@ export function daemonEnvironment([, main = '', ...args]: readonly string[]): {
   NODE_OPTIONS: string;
   MALLOC_ARENA_MAX: string;
 } {
-  const youngSpaceMb = main === programPath('apiserver') ? 8 : 2;
+  const youngSpaceMb = Object.entries(youngSpacesMb).find(([app]) => main === programPath(app))?.[1] ?? 2;
   const options = [`--max-semi-space-size=${youngSpaceMb}`, '--expose-gc', ...heapOptions(args)];
   return { NODE_OPTIONS: options.join(' '), MALLOC_ARENA_MAX: '1' };
 }

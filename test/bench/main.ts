@@ -24,6 +24,7 @@ import { packageStart } from './cluster/package-start.ts';
 import { operatorPlans } from './cluster/check-operator.ts';
 import { playAndWhy } from './cluster/play.ts';
 import { standalone, standaloneLoad } from './cluster/standalone.ts';
+import { up } from './cluster/up.ts';
 import { markdownOf, withHeadlines, withMeasurement } from './document.ts';
 import { clusterLimit, clusterLoad } from './large-cluster/cluster-load.ts';
 import { scheduling } from './large-cluster/scheduling.ts';
@@ -81,6 +82,7 @@ const parts: Record<string, Part> = {
   dashboard,
   dns,
   compose,
+  up,
   'named-clusters': namedClusters,
   'hosts-apply': hostsApply,
   failover,
@@ -96,6 +98,7 @@ const inSandbox = [
   'pod-network',
   'node-at-rest',
   'memory',
+  'up',
   'named-clusters',
   'compose',
   'hosts-apply',

@@ -44,10 +44,12 @@ export function quantile(samples: readonly number[], q: number): number {
 
 export const median = (samples: readonly number[]): number => quantile(samples, 0.5);
 
-/** Measures each contender three times, in turns, because the speed of a machine changes. Returns the samples of each. */
+export const turns = Number(process.env['BENCH_TURNS'] ?? 3);
+
+/** Measures the contenders in turns, because the speed of a machine changes. Returns the samples of each. */
 export async function inTurns<T>(contenders: readonly T[], measure: (one: T) => Promise<number>): Promise<number[][]> {
   const samples = contenders.map((): number[] => []);
-  for (let turn = 0; turn < 3; turn++)
+  for (let turn = 0; turn < turns; turn++)
     for (const [index, one] of contenders.entries()) samples[index]!.push(await measure(one));
   return samples;
 }

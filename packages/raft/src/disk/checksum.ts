@@ -24,24 +24,21 @@ function makeTables(): Int32Array {
 /** Computes CRC-32C (Castagnoli), the checksum of LevelDB. node:zlib has only the IEEE polynomial. */
 export function crc32c(bytes: Uint8Array, from: number, to: number): number {
   const t = crcTables;
+  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let crc = -1;
   let i = from;
   for (; i + 8 <= to; i += 8) {
-    const low =
-      crc ^
-      ((bytes[i] as number) |
-        ((bytes[i + 1] as number) << 8) |
-        ((bytes[i + 2] as number) << 16) |
-        ((bytes[i + 3] as number) << 24));
+    const low = crc ^ words.getInt32(i, true);
+    const high = words.getInt32(i + 4, true);
     crc =
       (t[1792 + (low & 255)] as number) ^
       (t[1536 + ((low >>> 8) & 255)] as number) ^
       (t[1280 + ((low >>> 16) & 255)] as number) ^
       (t[1024 + (low >>> 24)] as number) ^
-      (t[768 + (bytes[i + 4] as number)] as number) ^
-      (t[512 + (bytes[i + 5] as number)] as number) ^
-      (t[256 + (bytes[i + 6] as number)] as number) ^
-      (t[bytes[i + 7] as number] as number);
+      (t[768 + (high & 255)] as number) ^
+      (t[512 + ((high >>> 8) & 255)] as number) ^
+      (t[256 + ((high >>> 16) & 255)] as number) ^
+      (t[high >>> 24] as number);
   }
   for (; i < to; i++) crc = (t[(crc ^ (bytes[i] as number)) & 255] as number) ^ (crc >>> 8);
   return ~crc >>> 0;

@@ -5,13 +5,17 @@ const mib = 2 ** 20;
 const collect = vi.fn();
 let busy = 0;
 let heapBytes = 40 * mib;
+let youngBytes = 0;
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'setInterval'] });
   vi.stubGlobal('gc', collect.mockReset());
   vi.spyOn(performance, 'eventLoopUtilization').mockImplementation(() => ({ idle: 0, active: 0, utilization: busy }));
-  [busy, heapBytes] = [0, 40 * mib];
-  freeMemoryWhenIdle(() => heapBytes);
+  [busy, heapBytes, youngBytes] = [0, 40 * mib, 4 * mib];
+  freeMemoryWhenIdle(
+    () => heapBytes,
+    () => youngBytes,
+  );
 });
 
 afterEach(() => {
@@ -38,6 +42,12 @@ test('memory is freed again only after the heap has grown', () => {
   heapBytes = 42 * mib;
   expect(check()).toBe(0);
   heapBytes = 60 * mib;
+  expect(check()).toBe(1);
+});
+
+test('the space for young objects is freed after a load that left no old objects', () => {
+  expect(check()).toBe(1);
+  youngBytes = 64 * mib;
   expect(check()).toBe(1);
 });
 

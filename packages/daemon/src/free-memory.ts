@@ -10,6 +10,8 @@ const checkMs = 10_000;
 const maxBusy = 0.1;
 /** Memory is freed again when the old objects have grown by this factor since the last time. */
 const minGrowth = 1.2;
+/** The space for young objects is larger than this only after a load. */
+const maxIdleYoungBytes = 12 * 2 ** 20;
 /** Maximum size of the heap. Freeing the memory of a larger heap would block the daemon for more than 100 ms. */
 const maxHeapBytes = 100 * 2 ** 20;
 /** V8's options for a larger heap. */
@@ -24,7 +26,10 @@ const largeHeapFlags = [
  * Frees unused memory when the daemon is idle, for example after its start. This needs Node's option --expose-gc.
  * Without the option, Node may keep unused memory for a long time.
  */
-export function freeMemoryWhenIdle(readHeapBytes = readOldHeapBytes): void {
+export function freeMemoryWhenIdle(
+  readHeapBytes = () => spaceBytes('old'),
+  readYoungBytes = () => spaceBytes('young'),
+): void {
   setTimeout(flushCompileCache, checkMs).unref();
   if (globalThis.gc === undefined) return;
   let freedHeapBytes = 0;
@@ -40,17 +45,17 @@ export function freeMemoryWhenIdle(readHeapBytes = readOldHeapBytes): void {
       for (const flag of largeHeapFlags) setFlagsFromString(flag);
       hasFlags = true;
     }
-    if (busy > maxBusy || heapBytes > maxHeapBytes || heapBytes < freedHeapBytes * minGrowth) return;
+    const hasGrown = heapBytes >= freedHeapBytes * minGrowth || readYoungBytes() > maxIdleYoungBytes;
+    if (busy > maxBusy || heapBytes > maxHeapBytes || !hasGrown) return;
     globalThis.gc!({ type: 'major', execution: 'sync', flavor: 'last-resort' });
     freedHeapBytes = readHeapBytes();
   }, checkMs).unref();
 }
 
-/** Returns the memory of the heap without the space for new objects, which Node often fills and empties. */
-function readOldHeapBytes(): number {
+function spaceBytes(age: 'young' | 'old'): number {
   let bytes = 0;
   for (const { space_name: name, space_size: size } of getHeapSpaceStatistics()) {
-    if (!name.startsWith('new_')) bytes += size;
+    if (name.startsWith('new_') === (age === 'young')) bytes += size;
   }
   return bytes;
 }

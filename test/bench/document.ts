@@ -37,9 +37,15 @@ export function withMeasurement(page: string, { part, table, date, machine }: Me
 export function withHeadlines(readme: string, { rows }: Table): string {
   const update = (line: string): string => {
     const row = rows.find(([name]) => line.startsWith(`| ${name} |`));
-    return row === undefined ? line : [`| ${row[0]}`, row[1], row[2], ...line.split(' | ').slice(3)].join(' | ');
+    return row === undefined
+      ? line
+      : [`| ${row[0]}`, ...row.slice(1, 3).map(withoutRange), ...line.split(' | ').slice(3)].join(' | ');
   };
   return readme.replace(/^## Figures\n[^#]*/m, (section) => section.replaceAll(/^\|.*\n/gm, update));
+}
+
+function withoutRange(cell: string): string {
+  return cell.replace(/ \(.* to .*\)$/, '');
 }
 
 function lineOf(row: Row): string {

@@ -9,6 +9,7 @@ export interface Table {
 /** Measures one part of the benchmarks. */
 export type Part = () => Promise<Table>;
 
+type Unit = 'ms' | '/s' | 'bytes';
 type Format = (value: number) => string;
 
 export const count: Format = (value) => Math.round(value).toLocaleString('en-US');
@@ -55,7 +56,7 @@ export async function inTurns<T>(contenders: readonly T[], measure: (one: T) => 
 }
 
 /** Formats the median and the range of samples with two digits, such as `1.4 s (1.3 to 1.9)`. */
-export function medianAndRange(unit: 'ms' | '/s' | 'bytes', samples: readonly number[]): string {
+export function medianAndRange(unit: Unit, samples: readonly number[]): string {
   const isLong = unit === 'ms' && median(samples) >= 1_000;
   const [divisor, suffix] =
     unit === 'bytes' ? [2 ** 20, ' MiB'] : isLong ? [1_000, ' s'] : [1, unit === 'ms' ? ' ms' : unit];
@@ -66,11 +67,7 @@ export function medianAndRange(unit: 'ms' | '/s' | 'bytes', samples: readonly nu
 }
 
 /** Returns the cells for the samples of turns, those of their reference, and the ratio of the medians. */
-export function compareTurns(
-  unit: 'ms' | '/s' | 'bytes',
-  samples: readonly number[],
-  reference: readonly number[] | undefined,
-): Row {
+export function compareTurns(unit: Unit, [samples = [], reference]: readonly (readonly number[])[]): Row {
   if (reference === undefined) return [medianAndRange(unit, samples), '', ''];
   const times = median(samples) / median(reference);
   return [medianAndRange(unit, samples), medianAndRange(unit, reference), ratio(unit === '/s' ? times : 1 / times)];

@@ -8,12 +8,11 @@ import {
   each,
   prepareNamespace,
 } from '../../harness/control-plane/bench-client.ts';
-import { HttpLoad } from '../load/http-load.ts';
-import { compareCost, compareRate, median, type Row, type Table } from '../report.ts';
+import { HttpLoad, type Load } from '../load/http-load.ts';
+import { compareTurns, inTurns, median, type Row, type Table } from '../report.ts';
 import { UpstreamProcess } from '../../harness/control-plane/upstream-process.ts';
 
 const token = 'bench-token';
-const rounds = 3;
 const runSeconds = 4;
 const pods = 5_000;
 const lists = 20;
@@ -40,6 +39,8 @@ export async function apiserverLoad(): Promise<Table> {
   const names = await fill(ours.identity);
   if (upstream) await fill(upstream.identity);
   const load = await HttpLoad.prepare(ours.folder, token, names);
+  const compareRates = async (requests: Load): Promise<Row> =>
+    compareTurns('/s', await inTurns(servers, async ({ port }) => (await load.run(port, requests)) / runSeconds));
   const rows: Row[] = [];
   for (const [verb, name] of [
     ['get', 'Gets'],
@@ -47,8 +48,7 @@ export async function apiserverLoad(): Promise<Table> {
   ] as const) {
     for (const [clients, connections, streams] of clientShapes) {
       const requests = { verb, connections, streams, seconds: runSeconds };
-      const rates = await inTurns(servers, async ({ port }) => [(await load.run(port, requests)) / runSeconds]);
-      rows.push([`${name}, ${clients}`, ...compareRate(...rates)]);
+      rows.push([`${name}, ${clients}`, ...(await compareRates(requests))]);
     }
   }
   for (const [name, measure] of [
@@ -59,14 +59,13 @@ export async function apiserverLoad(): Promise<Table> {
   ] as const) {
     const times = await inTurns(servers, async (identity) => {
       using client = new BenchClient(identity, 128);
-      return await measure(client);
+      return median(await measure(client));
     });
-    rows.push([name, ...compareCost(...times)]);
+    rows.push([name, ...compareTurns('ms', times)]);
   }
   // The new pods come last, because they make the store large.
   const podCreates = { verb: 'create pod', connections: 64, streams: 1, seconds: runSeconds } as const;
-  const podRates = await inTurns(servers, async ({ port }) => [(await load.run(port, podCreates)) / runSeconds]);
-  rows.push(['Creates of pods, 64 clients', ...compareRate(...podRates)]);
+  rows.push(['Creates of pods, 64 clients', ...(await compareRates(podCreates))]);
   return { header: ['Requests', 'Wherry', 'upstream', 'ratio'], rows };
 }
 
@@ -77,19 +76,6 @@ async function fill(identity: Identity): Promise<string[]> {
   for (const name of ['lists', 'created']) await prepareNamespace(client, name);
   await each(pods, 16, (n) => client.ask('POST', '/api/v1/namespaces/lists/pods', { body: benchPod(n) }));
   return names;
-}
-
-/** Returns the median of the samples of each server. */
-async function inTurns(
-  servers: readonly Identity[],
-  measure: (server: Identity) => Promise<number[]>,
-): Promise<[ours: number, upstream: number | undefined]> {
-  const samples: number[][] = servers.map(() => []);
-  for (let round = 0; round < rounds; round++) {
-    for (const [index, server] of servers.entries()) samples[index]!.push(...(await measure(server)));
-  }
-  const [ours, upstream] = samples.map(median);
-  return [ours!, upstream];
 }
 
 async function listTimes(client: BenchClient, headers: Record<string, string>): Promise<number[]> {

@@ -1,8 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '@wherry/basics';
-import { compareCost, median, type Table } from '../report.ts';
+import { compareTurns, type Table, turns } from '../report.ts';
 
-const rounds = 3;
 const program = fileURLToPath(new URL('../../../apps/wherry/bin/wherry', import.meta.url));
 const named = '--name=bench';
 
@@ -12,7 +11,7 @@ export async function namedClusters(): Promise<Table> {
   // The first run fills the compile cache.
   await time('up', named);
   await time('down', named);
-  for (let round = 0; round < rounds; round++) {
+  for (let turn = 0; turn < turns; turn++) {
     plain.push(await time('up', '--no-demo'));
     await time('down');
     one.push(await time('up', named));
@@ -25,7 +24,7 @@ export async function namedClusters(): Promise<Table> {
   const samples = { 'One node': one, 'Three nodes': three, 'Three nodes that were stopped': again };
   return {
     header: ['From the command until the cluster is ready', 'with `--name`', 'plain `up`', 'ratio'],
-    rows: Object.entries(samples).map(([title, times]) => [title, ...compareCost(median(times), median(plain))]),
+    rows: Object.entries(samples).map(([title, times]) => [title, ...compareTurns('ms', [times, plain])]),
   };
 }
 

@@ -20,10 +20,10 @@ export async function scheduling(): Promise<Table> {
   await using parts = new AsyncDisposableStack();
   const contenders = [await start(false, parts)];
   if (process.env['WHERRY_UPSTREAM'] !== undefined) contenders.push(await start(true, parts));
-  const [ours, upstream] = await inTurns(contenders, createAndSchedule);
+  const times = await inTurns(contenders, createAndSchedule);
   return {
     header: ['Scheduling', 'Wherry', 'upstream', 'ratio'],
-    rows: [['Creating and scheduling 3,000 pods on 1,000 nodes', ...compareTurns('ms', ours!, upstream)]],
+    rows: [['Creating and scheduling 3,000 pods on 1,000 nodes', ...compareTurns('ms', times)]],
   };
 }
 

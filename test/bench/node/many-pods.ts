@@ -3,7 +3,7 @@ import { poll } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { cluster, docker } from './cluster.ts';
 import { podOf, runBare, sandboxImageOf } from './pod-start.ts';
-import { compareCost, type Row, type Table } from '../report.ts';
+import { compareTurns, inTurns, type Row, type Table } from '../report.ts';
 
 const podCount = Number(process.env['BENCH_PODS'] ?? 60);
 const timeoutMs = 300_000;
@@ -23,8 +23,8 @@ export async function manyPods(): Promise<Table> {
     ['pods', false, []],
     ['pods on the host network', true, ['--network=host']],
   ] as const) {
-    const podsMs = await timePods(client, hostNetwork);
-    rows.push([`Start of ${podCount} ${kind}`, ...compareCost(podsMs, await timeBare(sandboxImage, options))]);
+    const starts = [() => timePods(client, hostNetwork), () => timeBare(sandboxImage, options)];
+    rows.push([`Start of ${podCount} ${kind}`, ...compareTurns('ms', await inTurns(starts, (start) => start()))]);
   }
   return { header: ['Pods created at once, until all are ready', 'Wherry', 'docker run', 'ratio'], rows };
 }

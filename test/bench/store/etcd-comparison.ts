@@ -6,11 +6,10 @@ import { findEtcd } from '@wherry/store/etcd-process';
 import { residentBytes } from '../../harness/usage.ts';
 import { EtcdMembers } from './etcd-members.ts';
 import { GrpcConnection } from './grpc-connection.ts';
-import { compareCost, compareRate, count, mebibytes, median, type Row, type Table } from '../report.ts';
+import { compareCost, compareTurns, count, inTurns, mebibytes, median, type Row, type Table } from '../report.ts';
 
 const loadProgram = fileURLToPath(new URL('./etcd-load.ts', import.meta.url));
 const runSeconds = 4;
-const rounds = 2;
 const keys = 100_000;
 const keyValue = Buffer.alloc(1_024, 'v');
 const atOnce = 64;
@@ -19,8 +18,7 @@ const settleMs = 12_000;
 
 /**
  * Compares the embedded store with a real etcd in the same run. Both have the same load generator on the same cores,
- * fsync, no TLS, values of 256 bytes, and receive requests at the leader. They take turns, and the best round of each
- * counts.
+ * fsync, no TLS, values of 256 bytes, and receive requests at the leader. They take turns.
  */
 export async function etcdComparison(): Promise<Table> {
   const program = findEtcd();
@@ -43,22 +41,14 @@ export async function etcdComparison(): Promise<Table> {
 async function compare(size: number, program: string): Promise<Record<string, Row>> {
   await using etcd = await EtcdMembers.start(size, program);
   await using wherry = await EtcdMembers.start(size, undefined);
-  const inTurns = async (operation: 'put' | 'range', clients: number): Promise<[ours: number, theirs: number]> => {
-    let [ours, theirs] = [0, 0];
-    for (let n = 0; n < rounds; n++) {
-      theirs = Math.max(theirs, await rateOf(etcd, operation, clients));
-      ours = Math.max(ours, await rateOf(wherry, operation, clients));
-    }
-    return [ours, theirs];
-  };
-  const [single, many, reads] = [await inTurns('put', 1), await inTurns('put', atOnce), await inTurns('range', atOnce)];
-  let inProcess = 0;
-  for (let n = 0; n < rounds; n++) inProcess = Math.max(inProcess, await wherry.writeInProcess(atOnce, runSeconds));
+  const compareRates = async (operation: 'put' | 'range', clients: number): Promise<Row> =>
+    compareTurns('/s', await inTurns([wherry, etcd], (members) => rateOf(members, operation, clients)));
+  const inProcess = () => inTurns([wherry], (members) => members.writeInProcess(atOnce, runSeconds));
   return {
-    'Puts, 1 client': compareRate(...single),
-    [`Puts, ${atOnce} clients`]: compareRate(...many),
-    'The same inside the process, as the apiserver writes': compareRate(inProcess, undefined),
-    [`Linearizable reads, ${atOnce} clients`]: compareRate(...reads),
+    'Puts, 1 client': await compareRates('put', 1),
+    [`Puts, ${atOnce} clients`]: await compareRates('put', atOnce),
+    'The same inside the process, as the apiserver writes': compareTurns('/s', await inProcess()),
+    [`Linearizable reads, ${atOnce} clients`]: await compareRates('range', atOnce),
   };
 }
 

@@ -10,8 +10,9 @@ import { startTestCluster } from './testing/cluster.ts';
 test('stopped controllers write nothing, and continue with the changes of the pause without a new list', async () => {
   const api = await startTestCluster();
   const requests: string[] = [];
-  const observe = (method, _code, _seconds, _host, { query }) => void requests.push(query?.watch ? 'WATCH' : method);
-  await using client = new RestClient(api.config, { observe });
+  await using client = new RestClient(api.config, {
+    observe: (method, _code, _seconds, _host, { query }) => void requests.push(query?.['watch'] ? 'WATCH' : method),
+  });
   await using cleanUp = new AsyncDisposableStack();
   const [end, first] = [new AbortController(), new AbortController()];
   cleanUp.defer(() => api.close());

@@ -93,7 +93,7 @@ export class Scheduler {
 
   /** Lets pods whose binding is unconfirmed get a new node. Another leader may have given their place to other pods. */
   forgetUnconfirmed(): void {
-    for (const key of [...this.#unconfirmed.keys()]) this.#endUnconfirmed(key, undefined);
+    for (const key of this.#unconfirmed.keys()) this.#endUnconfirmed(key, undefined);
   }
 
   /** Whether no pod can be scheduled now and no write is running. */

@@ -175,20 +175,20 @@ test.for([
     async onStartedLeading(leading, tenure) {
       if (tenures.push(tenure) === 1) state.broken = true;
       else stop.abort();
-      firstHadEnded = tenures[0].aborted;
+      firstHadEnded = tenures[0]!.aborted;
       await eventually(() => leading.aborted);
     },
     onStoppedLeading: () => undefined,
   });
   await elector.run(stop.signal);
   const changed = {
-    metadata: { ...state.lease.metadata, resourceVersion: '50' },
-    spec: { ...state.lease.spec, holderIdentity: holder },
+    metadata: { ...state.lease!.metadata, resourceVersion: '50' },
+    spec: { ...state.lease!.spec, holderIdentity: holder },
   };
   Object.assign(state, { broken: false, lease: holder === undefined ? undefined : changed });
   await elector.run(stop.signal);
   expect([tenures[0] === tenures[1], firstHadEnded]).toEqual([continues, !continues]);
-  expect(tenures[1].aborted).toBe(true);
+  expect(tenures[1]!.aborted).toBe(true);
 });
 
 test('treats work that rejects with the abort reason as ended normally', async () => {

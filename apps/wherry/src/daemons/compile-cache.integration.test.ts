@@ -9,8 +9,9 @@ import { warmCompileCache } from './compile-cache.ts';
 function checkout() {
   const folder = mkdtempSync(join(tmpdir(), 'wherry-compile-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [main, cache, mark] = ['main.ts', 'cache', 'has-run'].map((name) => join(folder, name));
-  const setAnswer = (answer) => writeFileSync(join(folder, 'answer.ts'), `export const answer: string = '${answer}';`);
+  const [main, cache, mark] = [join(folder, 'main.ts'), join(folder, 'cache'), join(folder, 'has-run')];
+  const setAnswer = (answer: string) =>
+    writeFileSync(join(folder, 'answer.ts'), `export const answer: string = '${answer}';`);
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   writeFileSync(
     main,
@@ -24,11 +25,7 @@ function checkout() {
   return {
     mark,
     setAnswer,
-    recordFile: () =>
-      join(
-        cache,
-        readdirSync(cache).find((name) => name.endsWith('.json')),
-      ),
+    recordFile: () => join(cache, readdirSync(cache).find((name) => name.endsWith('.json'))!),
     warm: () => warmCompileCache([main], cache),
     run: async () => JSON.parse(await runProgram(process.execPath, [main], { env })),
   };

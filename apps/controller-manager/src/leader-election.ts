@@ -6,10 +6,12 @@ import { leaderMetric } from '@wherry/daemon/metrics';
 import type { flags as table } from './options.ts';
 import type { RunControllers } from './start.ts';
 
+/** After five minutes, controllers no longer wait for their caches to show their own writes, and could repeat them. */
+const maxPauseMs = 180_000;
+
 /**
  * Runs the controllers while this process holds the Lease. If it cannot renew the Lease, they stop, and the process tries
- * to become the leader again. Upstream's daemon exits instead. The caches are kept until another process has taken the
- * Lease, so after a long restart of the apiserver the controllers continue without new lists.
+ * to become the leader again. Upstream's daemon exits instead.
  */
 export async function runAsLeader(
   { flags, log, signal, health, metrics }: DaemonContext<typeof table>,
@@ -18,7 +20,7 @@ export async function runAsLeader(
 ): Promise<void> {
   const { leaderElectResourceNamespace: namespace, leaderElectResourceName: name } = flags;
   const leads = leaderMetric(metrics, name);
-  let run: RunControllers | undefined;
+  const work = keepBetweenTerms(open, signal);
   const elector = new LeaderElector({
     client,
     lease: { namespace, name },
@@ -28,9 +30,7 @@ export async function runAsLeader(
     retryPeriodMs: flags.leaderElectRetryPeriod,
     onStartedLeading(leading, tenure) {
       leads(true);
-      if (run === undefined) tenure.addEventListener('abort', () => (run = undefined));
-      run ??= open(AbortSignal.any([signal, tenure]));
-      return run(leading);
+      return work(leading, tenure);
     },
     onStoppedLeading(lost) {
       leads(false);
@@ -41,4 +41,28 @@ export async function runAsLeader(
   });
   health.addCheck('leaderElection', () => elector.checkHealth());
   while (!signal.aborted) await elector.run(signal);
+}
+
+/**
+ * Returns the work of a leader. The controllers of one term continue in the next if no other process has led, and the
+ * pause was short. So they need no new lists after a restart of the apiserver.
+ */
+export function keepBetweenTerms(
+  open: (signal: AbortSignal) => RunControllers,
+  signal: AbortSignal,
+): (leading: AbortSignal, tenure: AbortSignal) => Promise<void> {
+  let kept: { run: RunControllers; close: () => void } | undefined;
+  let stoppedAtMs = 0;
+  const close = (): void => {
+    kept?.close();
+    kept = undefined;
+  };
+  return async (leading, tenure) => {
+    tenure.addEventListener('abort', close);
+    if (Date.now() - stoppedAtMs > maxPauseMs) close();
+    const closed = new AbortController();
+    kept ??= { run: open(AbortSignal.any([signal, closed.signal])), close: () => closed.abort() };
+    await kept.run(leading);
+    stoppedAtMs = Date.now();
+  };
 }

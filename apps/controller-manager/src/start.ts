@@ -66,7 +66,7 @@ export function openControllers(options: ControllersOptions, signal: AbortSignal
       }),
   );
   const synced = Promise.withResolvers<void>();
-  const watching = watchInputs({ runners, informers, live, log }, signal, synced.resolve);
+  const watching = watchInputs(live, runners, informers, log, signal, synced.resolve);
   // A run also rejects with this error, but there may be none.
   watching.catch((error: unknown) => log.error({ err: error }, 'caches stopped'));
   signal.addEventListener('abort', () => runners.forEach((runner) => runner.close()));
@@ -87,12 +87,10 @@ export function openControllers(options: ControllersOptions, signal: AbortSignal
 
 /** Runs the informers and the discovery until the signal aborts. */
 async function watchInputs(
-  {
-    runners,
-    informers,
-    live,
-    log,
-  }: { runners: ControllerRunner[]; informers: Informers; live: LiveReader; log: Logger },
+  live: LiveReader,
+  runners: readonly ControllerRunner[],
+  informers: Informers,
+  log: Logger,
   signal: AbortSignal,
   synced: () => void,
 ): Promise<void> {

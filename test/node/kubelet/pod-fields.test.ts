@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { nodes, pods, runtimeClasses, type Pod, type PodSpec } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -79,6 +80,16 @@ test('safe and allowed sysctls are set, and others make the pod fail', async () 
   const message = 'forbidden sysctl: "net.core.somaxconn" not allowlisted';
   expect(status).toMatchObject({ phase: 'Failed', reason: 'SysctlForbidden', message: `Pod was rejected: ${message}` });
   expect(await node.event('unsafe', 'SysctlForbidden')).toBe(message);
+});
+
+test("a pod has the same network settings with and without Docker's set-up, which only pods with sysctls need", async () => {
+  const ipv6 = existsSync('/proc/sys/net/ipv6') ? ['lo', 'eth0'].map((name) => `ipv6/conf/${name}/disable_ipv6`) : [];
+  const settings = ['ipv4/ip_unprivileged_port_start', 'ipv4/ping_group_range', ...ipv6];
+  const files = ['/etc/hostname', ...settings.map((name) => `/proc/sys/net/${name}`)];
+  const sysctls = [{ name: 'kernel.msgmax', value: '65536' }];
+  const plain = await output('plain-network', files, { hostname: 'same' });
+  expect(plain).toMatch(/^same\n\d/);
+  expect(plain).toBe(await output('docker-network', files, { hostname: 'same', securityContext: { sysctls } }));
 });
 
 test('a pod with its own user namespace is not started if the engine does not support it', async () => {

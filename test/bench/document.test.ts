@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { withHeadlines, withMeasurement } from './document.ts';
-import { compareCost, compareRate, ratio } from './report.ts';
+import { compareCost, compareRate, compareTurns, ratio } from './report.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 const page = `- Machine A: old
@@ -37,7 +37,7 @@ test('the page lists exactly the machines of its tables', () => {
 
 test('a measurement updates the figures of the README, and no other table', () => {
   const readme = '## Figures\n\n| First | 1 ms | 2 ms | etcd |\n| Gets | 3/s |\n\n## Manual\n\n| First | page |\n';
-  const rows = [['First', '5 ms', '6 ms', '1.2']];
+  const rows = [['First', '5 ms (4 to 7)', '6 ms', '1.2']];
   expect(withHeadlines(readme, { ...table, rows })).toBe(readme.replace('1 ms | 2 ms', '5 ms | 6 ms'));
 });
 
@@ -45,6 +45,15 @@ test('a ratio above 1 means a higher rate or a lower cost', () => {
   expect(compareRate(3_000, 1_500)).toEqual(['3,000/s', '1,500/s', '2.0']);
   expect(compareCost(500, 2_000)).toEqual(['500 ms', '2.0 s', '4.0']);
   expect(compareCost(500, undefined)).toEqual(['500 ms', '', '']);
+});
+
+test('turns are shown with their median and range, and compared by their medians', () => {
+  const samples = [
+    [1_440, 980, 2_160],
+    [480, 450, 520],
+  ];
+  expect(compareTurns('/s', samples)).toEqual(['1,400/s (980 to 2,200)', '480/s (450 to 520)', '3.0']);
+  expect(compareTurns('ms', samples)).toEqual(['1.4 s (0.98 to 2.2)', '480 ms (450 to 520)', '0.33']);
 });
 
 test('a ratio has two digits', () => {
@@ -57,7 +66,11 @@ test('the five figures of the README are rows of docs/benchmarks.md, whose names
   expect(rows).toHaveLength(5);
   const lines = read('docs/benchmarks.md').split('\n');
   const nameOf = (line: string) => line.split('|')[1];
-  const figuresOf = (line: string) => line.split('|').slice(2, 4);
+  const figuresOf = (line: string) =>
+    line
+      .replaceAll(/ \([^)]* to [^)]*\)/g, '')
+      .split('|')
+      .slice(2, 4);
   for (const row of rows)
     expect(lines.filter((line) => nameOf(line) === nameOf(row)).map(figuresOf)).toEqual([figuresOf(row)]);
 });

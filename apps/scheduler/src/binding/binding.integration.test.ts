@@ -140,12 +140,22 @@ test('wakes a waiting pod when another is resized to less', async () => {
   await eventually(() => calls.includes('bind a n'));
 });
 
+test('frees the place of a binding that a stop has cut off, after another leader has worked', async () => {
+  scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '1' }));
+  await eventually(() => calls.includes('bind a n'));
+  stop.abort();
+  await running;
+  scheduler.forgetUnconfirmed();
+  expect(scheduler.state.node('n')?.pods.size).toBe(0);
+});
+
 test('goes on when it is run again after a stop, with the pods whose binding the stop had cut off', async () => {
   scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '1' }));
   await eventually(() => calls.includes('bind a n'));
   stop.abort();
   await running;
-  expect(scheduler.state.node('n')?.pods.size).toBe(0);
+  // The binding may have been committed, so the pod keeps its place.
+  expect(scheduler.state.node('n')?.pods.size).toBe(1);
   outcomes = ['bound'];
   stop = new AbortController();
   running = scheduler.run(stop.signal);

@@ -6,7 +6,10 @@ import { leaderMetric } from '@wherry/daemon/metrics';
 import type { flags as table } from './options.ts';
 import type { RunControllers } from './start.ts';
 
-/** After five minutes, controllers no longer wait for their caches to show their own writes, and could repeat them. */
+/**
+ * The longest pause after which controllers continue. It is well below the five minutes after which their expectations
+ * expire, because a controller would then repeat a write that its cache does not show yet.
+ */
 const maxPauseMs = 180_000;
 
 /**

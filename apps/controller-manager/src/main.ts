@@ -29,7 +29,7 @@ runDaemon({
     await using client = new RestClient({ ...config, userAgent: 'kube-controller-manager' }, { observe });
     void followServers(client, { kubeconfig: options.kubeconfig, signal, log });
     const files = await readControllerFiles(options);
-    // Each time this process follows another leader, it creates new controllers, because their state may be outdated.
+    // After another leader or a long pause, this process creates new controllers, because their state may be outdated.
     const wanted = () => selectControllers(createControllers(options, files), options.controllers);
     // Unknown names are reported at the start, and not only by the leader.
     const names = wanted().map(({ name }) => name);

@@ -47,16 +47,16 @@ export async function runSchedulerWith(
   const elected = Promise.withResolvers<void>();
   if (isWatching) elected.resolve();
   const watching = elected.promise.then(() => informers.run(all));
-  let currentIn: AbortSignal | undefined;
+  let syncedTenure: AbortSignal | undefined;
   const leading = lead(context, client, async (leader, tenure) => {
     isWatching = true;
     elected.resolve();
     // Within one tenure, the scheduler knows all bindings, because it has sent them.
-    if (currentIn !== tenure) {
+    if (syncedTenure !== tenure) {
       await (informers.hasSynced ? informers.catchUp(leader) : informers.waitForSync(leader));
       if (leader.aborted) return;
       scheduler.forgetUnconfirmed();
-      currentIn = tenure;
+      syncedTenure = tenure;
     }
     log.info('scheduling');
     await scheduler.run(leader);

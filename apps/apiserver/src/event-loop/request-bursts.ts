@@ -27,8 +27,8 @@ export function isRequestTimeUsedUp(): boolean {
 export const afterRequestBurst = waitingLine(1);
 
 /**
- * Waits for the other writes that arrive in this iteration of the event loop. Writes that start together take each step
- * one after another, while its code is in the caches of the CPU. That saves about a third of their time.
+ * Waits for the other writes that arrive in this iteration of the event loop. All writes of a group finish one step
+ * before the next, so the code of the step stays in the caches of the CPU. That saves about a third of their time.
  */
 export const startWithOtherWrites = waitingLine(32);
 

@@ -6,7 +6,7 @@ import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import type { WatchCache } from './watch-cache.ts';
 import type { CacheEvent } from './watcher.ts';
 
-const checkoutRoot = '/registry/';
+const registryPrefix = '/registry/';
 /** Maximum number and size of the past events for one watch. If there are more, the client must list again. */
 const maxEvents = 20_000;
 const maxEventBytes = 32 * 1024 * 1024;
@@ -110,7 +110,7 @@ async function replay(hub: CacheHub, readers: readonly Reader[]): Promise<Storag
   const target = hub.revision;
   const byPrefix = Map.groupBy(readers, ({ cache }) => cache.encoding.keyPrefix);
   const { promise, resolve } = Promise.withResolvers<StorageError | undefined>();
-  const handle = hub.storage.watch(checkoutRoot, startOf(readers) + 1, {
+  const handle = hub.storage.watch(registryPrefix, startOf(readers) + 1, {
     async onBatch(batch) {
       await deliver(batch, byPrefix, target);
       if (batch.revision >= target || readers.every((reader) => reader.isOver())) resolve(undefined);
@@ -131,7 +131,7 @@ async function deliver(
   for (const event of batch.events) {
     const { key, modRevision } = event.kv;
     if (modRevision > target) return;
-    const readers = byPrefix.get(key.slice(0, key.indexOf('/', checkoutRoot.length) + 1)) ?? [];
+    const readers = byPrefix.get(key.slice(0, key.indexOf('/', registryPrefix.length) + 1)) ?? [];
     /** The decoded event for each cache. Several requests for the same cache share it. */
     const seen = new Map<WatchCache, CacheEvent | undefined>();
     for (const reader of readers) {

@@ -4,7 +4,7 @@ import { entryFromStorage } from './entry.ts';
 import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import type { WatchCache } from './watch-cache.ts';
 
-const checkoutRoot = '/registry/';
+const registryPrefix = '/registry/';
 const pageSize = 500;
 /** Maximum size of a page. Pages of large objects would otherwise need as much memory as all caches. */
 const pageBytes = 8 * 1024 * 1024;
@@ -127,7 +127,7 @@ export class CacheHub {
       this.#opening.set(storageName, changes);
       const revision = await this.storage.currentRevision('linearizable');
       cache.reset(revision);
-      await this.#read(`${checkoutRoot}${storageName}/`, revision, (kv) =>
+      await this.#read(`${registryPrefix}${storageName}/`, revision, (kv) =>
         prepareLoad(cache, kv.key.slice(cache.encoding.keyPrefix.length), kv)(),
       );
       await this.waitFor(revision);
@@ -193,7 +193,7 @@ export class CacheHub {
   async #fill(): Promise<void> {
     const revision = await this.storage.currentRevision('linearizable');
     const loads: (() => void)[] = [];
-    await this.#read(checkoutRoot, revision, (kv) => {
+    await this.#read(registryPrefix, revision, (kv) => {
       const { cache, listener, key } = this.#target(kv.key) ?? {};
       if (cache !== undefined) loads.push(prepareLoad(cache, key!, kv));
       else if (listener !== undefined) loads.push(() => listener(key!, kv.value));
@@ -230,7 +230,7 @@ export class CacheHub {
   }
 
   #follow(): void {
-    this.#watch = this.storage.watch(checkoutRoot, this.#revision + 1, {
+    this.#watch = this.storage.watch(registryPrefix, this.#revision + 1, {
       onBatch: (batch) => this.#apply(batch),
       onEnd: (error) => {
         if (this.#closed) return;
@@ -300,9 +300,9 @@ export class CacheHub {
   }
 
   #target(key: string) {
-    const slash = key.indexOf('/', checkoutRoot.length);
+    const slash = key.indexOf('/', registryPrefix.length);
     if (slash < 0) return undefined;
-    const name = key.slice(checkoutRoot.length, slash);
+    const name = key.slice(registryPrefix.length, slash);
     const cache = this.#caches.get(name);
     const listener = cache ? undefined : this.#listeners.get(name);
     const opening = this.#opening.size === 0 ? undefined : this.#opening.get(name);

@@ -3,7 +3,7 @@ import type { EncryptionProvider, ResourceConfiguration } from './configuration.
 import { formatGroupResource, parseGroupResource, type GroupResource } from './group-resources.ts';
 
 const encrypted = Buffer.from('k8s:enc:');
-const checkoutRoot = '/registry/';
+const registryPrefix = '/registry/';
 /** Keys under these names are not resources: allocated node ports and records of live apiservers. */
 const noResources: ReadonlySet<string> = new Set(['ranges', 'masterleases']);
 
@@ -115,10 +115,10 @@ export class Transformers {
    * encrypted.
    */
   of(key: string): Transformer | undefined {
-    if (!key.startsWith(checkoutRoot)) return undefined;
-    const end = key.indexOf('/', checkoutRoot.length);
+    if (!key.startsWith(registryPrefix)) return undefined;
+    const end = key.indexOf('/', registryPrefix.length);
     if (end < 0) return undefined;
-    const name = key.slice(checkoutRoot.length, end);
+    const name = key.slice(registryPrefix.length, end);
     if (noResources.has(name)) return undefined;
     const own = this.#byName.get(name);
     if (own !== undefined) return own;

@@ -97,8 +97,9 @@ export class ApiserverProcess implements AsyncDisposable {
 /** Starts an apiserver. Resolves when it is ready. */
 export async function startServer(daemon: Daemon, identity: Identity): Promise<void> {
   daemon.start();
-  // Benchmarks measure the start, so the interval stays short.
-  const hasStarted = await poll(() => !daemon.isRunning || isReady(identity), {
+  // Benchmarks measure the start, so the interval stays short. A new context for each attempt would slow down the start.
+  const secureContext = tls.createSecureContext(identity);
+  const hasStarted = await poll(() => !daemon.isRunning || isReady(identity.port, secureContext), {
     timeoutMs: startTimeoutMs,
     intervalMs: 2,
   });
@@ -114,10 +115,11 @@ export async function stopServer(child: ChildProcess): Promise<void> {
   await exited;
 }
 
-function isReady(identity: Identity): Promise<boolean> {
+function isReady(port: number, secureContext: tls.SecureContext): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = tls.connect({
-      ...identity,
+      port,
+      secureContext,
       host: '127.0.0.1',
       ALPNProtocols: ['http/1.1'],
       servername: 'localhost',

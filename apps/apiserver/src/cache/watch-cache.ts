@@ -252,6 +252,8 @@ export class WatchCache {
     this.#labels.changed(key, entry, previous);
     for (const observer of this.#observers) observer.changed(key, entry, previous);
     this.#publish({ revision, deleted: false, entry, previous });
+    // The update has just parsed the previous object, and few requests need it again.
+    previous?.release();
   }
 
   /**

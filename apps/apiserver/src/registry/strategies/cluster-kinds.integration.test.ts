@@ -16,6 +16,7 @@ import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import { openMemoryStore } from '@wherry/store';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { refusal, service } from '../../testing/objects.ts';
 
 let cluster: TestApiserver;
@@ -135,6 +136,12 @@ describe('the address of a Service', () => {
     await addresses().create({ metadata: { name: '10.96.7.7' }, spec: { parentRef } });
     const taken = create('taken', { clusterIP: '10.96.7.7' });
     expect((await refusal(taken)).message).toContain('provided IP is already allocated');
+  });
+
+  test('gets its IPAddress object back if it is deleted after a check', async () => {
+    await addresses().delete('10.96.0.1');
+    const { spec } = await eventually(() => addresses().get('10.96.0.1'));
+    expect(spec.parentRef).toMatchObject({ namespace: 'default', name: 'kubernetes' });
   });
 
   test('gets its missing IPAddress object back at the next start', async () => {

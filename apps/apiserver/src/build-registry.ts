@@ -21,6 +21,7 @@ import { completeAuthenticationOptions, type ApiserverOptions } from './options.
 import { EventLeases } from './registry/event-leases.ts';
 import type { Conversion } from './registry/served.ts';
 import { ServedResources } from './registry/served-resources.ts';
+import { WriteRetries } from './registry/write-retries.ts';
 import { ServiceAllocator, type PortRange } from './registry/services/allocator.ts';
 import { ClusterIps } from './registry/services/cluster-ips.ts';
 import type { ServiceRanges } from './registry/services/ip-range.ts';
@@ -139,6 +140,7 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
     served,
     admission: selectAdmissionPlugins(options),
     eventLeases,
+    retries: new WriteRetries(),
     capacity: options.capacity && new Capacity(options.capacity, options.storage, () => hub.memoryBytes, options.log),
     revisionTimestamps,
     tracing: options.tracing,

@@ -7,6 +7,7 @@ import type { ApiserverTracing } from '../tracing/apiserver-tracing.ts';
 import type { EventLeases } from './event-leases.ts';
 import type { Served } from './served.ts';
 import type { ServedResources } from './served-resources.ts';
+import type { WriteRetries } from './write-retries.ts';
 
 /** The served resources, their caches and their storage. */
 export interface Registry {
@@ -14,6 +15,7 @@ export interface Registry {
   /** The served versions of all resources, by `group/version/plural`. */
   readonly served: ServedResources;
   readonly eventLeases: EventLeases;
+  readonly retries: WriteRetries;
   /** Undefined if only the store's own quota limits its size. */
   readonly capacity: Capacity | undefined;
   readonly revisionTimestamps: RevisionTimestamps;

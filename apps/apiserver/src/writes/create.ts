@@ -31,8 +31,6 @@ import { initManagedFields } from './managed-fields.ts';
 import { findTemplateSources } from './template-sources.ts';
 import type { WriteOptions } from './write-options.ts';
 
-const attempts = 8;
-
 /**
  * Stores a new object. The object must be decoded and defaulted. This function changes it.
  * @throws {StatusError} 409 AlreadyExists, 422 Invalid, or the error of an admission plugin
@@ -75,8 +73,8 @@ export async function createObject(
   if (errors.length > 0) throw invalid(resource, meta.name ?? '', errors);
   await pauseIfBlocking();
   if (options.warn) for (const warning of warningsAbout(resource, object)) options.warn(warning);
-  for (let attempt = 0; attempt < attempts; attempt++) {
-    if (attempt > 0 && base) meta.name = generateName(base);
+  // New objects compete for the quotas of their namespace.
+  const created = await registry.retries.run(namespace, options.context, async () => {
     const effects = noSideEffects();
     await validate(registry, request(effects));
     // In upstream, the storage reports this error, so it comes last and not in a dry run. Only numbers count.
@@ -84,14 +82,15 @@ export async function createObject(
       throw statusError(500, 'InternalError', 'resourceVersion should not be set on objects to be created');
     await pauseIfBlocking();
     const entry = await tryCreate(registry, served, object, effects, options);
-    if (entry) {
-      if (!options.dryRun) reportWrite(options.context, entry);
-      return entry;
-    }
-    const other = base ? undefined : await find(registry, served, meta.namespace ?? '', meta.name);
-    if (other) throw taken(served, meta.name, other);
-  }
-  throw base ? alreadyExists(groupResource(served), meta.name) : serverTimeout(groupResource(served), 'create', 1);
+    if (entry) return entry;
+    const other = await find(registry, served, meta.namespace ?? '', meta.name);
+    if (base) meta.name = generateName(base);
+    else if (other) throw taken(served, meta.name, other);
+    return undefined;
+  });
+  if (created === undefined) throw serverTimeout(groupResource(served), 'create', 1);
+  if (!options.dryRun) reportWrite(options.context, created);
+  return created;
 }
 
 async function tryCreate(
@@ -122,7 +121,7 @@ async function find(
   name: string,
 ): Promise<KeyValue | undefined> {
   const found = await registry.hub.storage.get(storageKey(served, cacheKey(served, namespace, name)));
-  // The next attempt must see addresses that were allocated meanwhile.
+  // The next attempt must see the addresses and quotas that were taken meanwhile.
   await registry.hub.sync();
   return found.kv;
 }

@@ -5,7 +5,7 @@ import type { Entry } from '../cache/entry.ts';
 import { commitDelete, commitPut, dryRunEntry } from '../registry/commit.ts';
 import type { DeleteOptions } from '../registry/delete-options.ts';
 import { groupResource, formatMetaTime } from '../registry/object-meta.ts';
-import { servedObject, convertEntry, type Served } from '../registry/served.ts';
+import { servedObject, convertEntry, storageKey, type Served } from '../registry/served.ts';
 import { addSideEffects, noSideEffects } from '../registry/strategy.ts';
 import { reportWrite } from '../request/context.ts';
 import type { WriteOptions } from './write-options.ts';
@@ -16,7 +16,6 @@ export interface DeletionResult {
   gone: boolean;
 }
 
-const attempts = 6;
 const foreground = 'foregroundDeletion';
 const orphan = 'orphan';
 
@@ -32,8 +31,8 @@ export async function deleteObject(
   options: DeleteOptions,
   by: Pick<WriteOptions, 'user' | 'now' | 'warn' | 'context'>,
 ): Promise<DeletionResult> {
-  const { hub } = registry;
-  for (let attempt = 0; attempt < attempts; attempt++) {
+  const { hub, retries } = registry;
+  const result = await retries.run(storageKey(served, key), by.context, async () => {
     await hub.sync();
     const found = served.cache.get(key);
     if (found === undefined) throw notFound(groupResource(served), name);
@@ -67,14 +66,15 @@ export async function deleteObject(
             addSideEffects(effects, served.strategy.allocator?.forDelete(old)),
           )
         : await commitPut(registry, served, key, entry, next, { effects, isBookkeeping: true });
-    if (done) {
-      reportWrite(by.context, done);
-      if (next !== undefined) return { entry: done, gone: false };
-      if (served.strategy.graceSeconds === undefined) return { entry: done, gone: true };
-      return { entry: await dryRunEntry(served, key, done.revision, withoutGrace(old, by.now)), gone: true };
-    }
-  }
-  throw conflict(groupResource(served), name, 'the object has been modified; please try again');
+    if (done === undefined) return undefined;
+    reportWrite(by.context, done);
+    if (next !== undefined) return { entry: done, gone: false };
+    if (served.strategy.graceSeconds === undefined) return { entry: done, gone: true };
+    return { entry: await dryRunEntry(served, key, done.revision, withoutGrace(old, by.now)), gone: true };
+  });
+  if (result === undefined)
+    throw conflict(groupResource(served), name, 'the object has been modified; please try again');
+  return result;
 }
 
 /**

@@ -17,12 +17,6 @@ import { haveSameFieldManagers, updateManagedFields, withoutManagedFields } from
 import { updateErrors } from './update-errors.ts';
 import type { WriteOptions } from './write-options.ts';
 
-/**
- * Maximum number of attempts to write an update. An attempt only fails if another write was faster, so up to this many
- * concurrent writers all succeed.
- */
-const attempts = 64;
-
 export interface UpdateOptions extends WriteOptions {
   /**
    * The subresource; empty for the object itself. For subresources other than `status`, `produce` must leave all other
@@ -51,8 +45,8 @@ export async function updateObject(
   options: UpdateOptions,
   produce: (old: KubeObject, entry: Entry) => KubeObject | Promise<KubeObject>,
 ): Promise<Entry> {
-  const { hub } = registry;
-  for (let attempt = 0; attempt < attempts; attempt++) {
+  const { hub, retries } = registry;
+  const updated = await retries.run(storageKey(served, key), options.context, async () => {
     await hub.sync();
     await pauseIfBlocking();
     const found = served.cache.get(key);
@@ -70,12 +64,11 @@ export async function updateObject(
     delete object.metadata.resourceVersion;
     await pauseIfBlocking();
     const done = await write(registry, served, entry, object, old, options, effects);
-    if (done) {
-      if (done.revision !== entry.revision) reportWrite(options.context, done);
-      return done;
-    }
-  }
-  throw conflict(groupResource(served), name, optimisticLockMessage);
+    if (done && done.revision !== entry.revision) reportWrite(options.context, done);
+    return done;
+  });
+  if (updated === undefined) throw conflict(groupResource(served), name, optimisticLockMessage);
+  return updated;
 }
 
 function checkVersion(served: Served, object: KubeObject, entry: Entry, options: UpdateOptions): void {

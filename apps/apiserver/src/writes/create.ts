@@ -84,7 +84,7 @@ export async function createObject(
     const entry = await tryCreate(registry, served, object, effects, options);
     if (entry) return entry;
     const other = await find(registry, served, meta.namespace ?? '', meta.name);
-    if (base) meta.name = generateName(base);
+    if (other && base) meta.name = generateName(base);
     else if (other) throw taken(served, meta.name, other);
     return undefined;
   });

@@ -113,7 +113,7 @@ const wherryRules = [
   })),
   {
     name: 'only-the-list-imports-commands',
-    from: { path: `${wherry}(?!command-list\\.ts)`, pathNot: test },
+    from: { path: `${wherry}(?!(command-list|api-commands)\\.ts)`, pathNot: test },
     to: { path: `${wherry}commands/.*-command\\.ts$` },
   },
   {
@@ -134,7 +134,7 @@ module.exports = {
     {
       name: 'apps-do-not-import-apps',
       severity: 'error',
-      from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|npm-package|compose)/' },
+      from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|playground|npm-package|compose)/' },
       to: { path: '^apps/', pathNot: '^apps/$1/' },
     },
     { name: 'packages-do-not-import-apps', severity: 'error', from: { path: '^packages/' }, to: { path: '^apps/' } },

@@ -54,6 +54,11 @@ const inBrowser = {
   setup: 'test/cluster/dashboard/setup.ts',
   programs: ['chromium', '/usr/share/fonts/truetype/liberation:fonts-liberation'],
 };
+const inTab = {
+  withoutRoot,
+  setup: 'test/cluster/dashboard/playground/setup.ts',
+  programs: [...inBrowser.programs, 'python3'],
+} as const;
 
 // biome-ignore format: one row for each suite
 export const suites: readonly Suite[] = [
@@ -103,6 +108,9 @@ export const suites: readonly Suite[] = [
   row('dashboard', 'core', 1, 'test/cluster/dashboard/objects.test.ts', ['apps/dashboard'], { ...inBrowser, withoutRoot }),
   row('dashboard-views', 'all', 11, 'test/cluster/dashboard/!(objects|real-cluster).test.ts', ['apps/{dashboard,standalone}'], { ...inBrowser, withoutRoot }),
   row('dashboard-real', 'all', 6, 'test/cluster/dashboard/real-cluster.test.ts', ['apps/dashboard'], inBrowser),
+  row('playground', 'core', 1, 'test/cluster/dashboard/playground/basics.test.ts', ['apps/{playground,dashboard,standalone}'], inTab),
+  row('playground-views', 'all', 5, 'test/cluster/dashboard/playground/!(basics).test.ts', ['apps/{playground,dashboard,standalone}'], inTab),
+  row('playground-firefox', 'all', 6, 'test/cluster/dashboard/playground/*.test.ts', ['apps/playground'], { ...inTab, programs: ['python3', 'firefox-esr'], env: { WHERRY_BROWSER: 'firefox' } }),
   row('why', 'all', 6, 'test/cluster/why/real/!(upstream).test.ts', ['packages/diagnosis', wherry('commands/explain'), 'apps/standalone'], { ...oneHost, programs: ['helm'] }),
   row('why-collected', 'all', 2, 'test/cluster/why/collected/*.test.ts', ['packages/diagnosis'], { withoutRoot }),
   row('why-workloads', 'all', 8, 'test/cluster/why/!(*.integration).test.ts', ['packages/diagnosis'], { withoutRoot, programs: ['kubectl-1.36'] }),

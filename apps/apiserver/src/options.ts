@@ -34,7 +34,7 @@ export interface ApiserverOptions {
   openBackend?: OpenBackend | undefined;
   tlsCert?: string;
   tlsKey?: string;
-  clientCa?: string;
+  clientCa?: string | undefined;
   authentication?: Partial<AuthenticationOptions> | undefined;
   /** Authorizers in their order: Node, RBAC, Webhook, AlwaysAllow or AlwaysDeny. */
   authorizationMode: readonly string[];

@@ -2,7 +2,6 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { joinHostPort } from '@wherry/basics';
-import type { FastifyInstance } from 'fastify';
 import { cachedFlowControlConfiguration, FlowControl } from './access/flow-control/flow-control.ts';
 import { InFlightLimiter } from './access/flow-control/in-flight-limiter.ts';
 import type { ServerRegistry } from './admission/plugin.ts';
@@ -10,6 +9,7 @@ import { Discovery, createOpenApiLoader } from './discovery/discovery.ts';
 import { GroupVersions } from './discovery/group-versions.ts';
 import { Aggregator } from './aggregation/aggregator.ts';
 import { acceptedClientCas, type ApiserverOptions } from './options.ts';
+import type { App } from './pipeline/app.ts';
 import { createApp } from './pipeline/listen.ts';
 import type { ApiserverMetrics, GaugeSources } from './pipeline/metrics.ts';
 import { RequestLog } from './pipeline/request-log.ts';
@@ -27,7 +27,7 @@ import { createSubresources } from './verbs/subresources/subresources.ts';
 /** The handlers for the different kinds of requests. */
 interface RequestHandlers {
   /** Answers all requests except upgrades. */
-  readonly app: FastifyInstance;
+  readonly app: App;
   /** Answers upgrades: exec, attach, port-forward and proxied WebSockets. */
   readonly streaming: StreamingHandlers;
   /** Forwards requests for the groups of aggregated API servers. */
@@ -116,7 +116,7 @@ function createAppWithUpgrades(
   { options, registry }: RequestHandlerOptions,
   { streaming, aggregator }: Pick<RequestHandlers, 'streaming' | 'aggregator'>,
   requestLog: RequestLog,
-): FastifyInstance {
+): App {
   const isStream = (request: IncomingMessage): boolean =>
     isStreamingRequest(request) || aggregator.find(request.url ?? '') !== undefined;
   const app = createApp({

@@ -1,7 +1,6 @@
 import { tracing } from '@wherry/basics';
 import { queueMetrics } from '@wherry/daemon/metrics';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FastifyInstance } from 'fastify';
 import { openAccess } from './access/external/open-access.ts';
 import { checkAdvertiseAddress, listenAddress, localUrl } from './addresses.ts';
 import { registryFromOptions } from './build-registry.ts';
@@ -13,6 +12,7 @@ import { addApiServiceMetrics } from './aggregation/availability-metrics.ts';
 import { CustomResourceController } from './custom-resources/controller.ts';
 import { maintainStore } from './maintain-store.ts';
 import type { ApiserverOptions } from './options.ts';
+import type { App } from './pipeline/app.ts';
 import { listen, type Listener } from './pipeline/listen.ts';
 import { ApiserverMetrics } from './pipeline/metrics.ts';
 import { parseServiceRanges } from './registry/services/ip-range.ts';
@@ -132,7 +132,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   };
 }
 
-async function openListener(app: FastifyInstance, options: ApiserverOptions): Promise<Listener> {
+async function openListener(app: App, options: ApiserverOptions): Promise<Listener> {
   const { securePort: port, permitPortSharing: reusePort = false } = options;
   if (options.listen === undefined) return listen(app, { host: listenAddress(options), port, reusePort });
   await app.ready();

@@ -55,8 +55,17 @@ function matchPath(pattern: string, path: string): Params | undefined {
   const params: Record<string, string> = {};
   for (const [index, name] of names.entries()) {
     const value = values[index] ?? '';
-    if (name.startsWith(':') && value !== '') params[name.slice(1)] = decodeURIComponent(value);
+    if (name.startsWith(':') && value !== '') params[name.slice(1)] = decode(value);
     else if (name !== value) return undefined;
   }
   return params;
+}
+
+function decode(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    // The view of a damaged address then reports that nothing has this name.
+    return text;
+  }
 }

@@ -12,8 +12,8 @@ export interface ClusterCredentials {
   readonly serving: KeyPair;
   /** Client certificate with which the apiserver connects to aggregated API servers, and its CA. */
   readonly frontProxy: { readonly ca: string; readonly client: KeyPair };
-  /** Key that signs service account tokens. */
-  readonly serviceAccountKey: string;
+  /** Key that signs service account tokens. Without it, the cluster issues none. */
+  readonly serviceAccountKey: string | undefined;
 }
 
 const names = {

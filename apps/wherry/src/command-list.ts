@@ -1,5 +1,6 @@
 import type { CommandEntry } from '@wherry/command-line';
 import { kubectlCommands } from '@wherry/kubectl';
+import { explainCommands } from './api-commands.ts';
 import { withHistory } from './commands/history/with-history.ts';
 
 /** Commands that create, operate and remove clusters. */
@@ -139,11 +140,7 @@ export const clusterCommands: readonly CommandEntry[] = [
     summary: 'Open the dashboard of the cluster in a web browser',
     load: async () => (await import('./commands/launch/dashboard-command.ts')).dashboardCommand,
   },
-  {
-    name: 'why',
-    summary: 'Find the root cause of a problem, and show a command that would repair it',
-    load: async () => (await import('./commands/explain/why-command.ts')).whyCommand,
-  },
+  ...explainCommands,
   {
     name: 'check-operator',
     summary: 'Find bugs in an operator by running it with crashes, lost answers and late events',
@@ -153,11 +150,6 @@ export const clusterCommands: readonly CommandEntry[] = [
     name: 'envtest',
     summary: "Print a folder for KUBEBUILDER_ASSETS, so that Go's envtest runs on Wherry",
     load: async () => (await import('./commands/launch/envtest-command.ts')).envtestCommand,
-  },
-  {
-    name: 'trace',
-    summary: 'Show who created or changed an object, which components reacted, and how long each step took',
-    load: async () => (await import('./commands/explain/trace-command.ts')).traceCommand,
   },
   {
     name: 'stop',

@@ -52,14 +52,14 @@ async function buildPage(): Promise<BundledDashboard> {
 }
 
 /** Reads the files that the page loads by their URL: its icon and the exercises. */
-async function readDataFiles(): Promise<(readonly [string, Buffer])[]> {
+export async function readDataFiles(): Promise<(readonly [string, Buffer])[]> {
   const exercises = (await readdir(join(page, 'tour/exercises'))).map((name) => `tour/exercises/${name}`);
   const paths = ['icon.svg', ...exercises];
   return Promise.all(paths.map(async (path) => [`/page/${path}`, await readFile(join(page, path))] as const));
 }
 
 /** Reads the source files to which the tour and the picture link. A link to a folder shows its README. */
-async function readLinkedSources(): Promise<(readonly [string, Buffer])[]> {
+export async function readLinkedSources(): Promise<(readonly [string, Buffer])[]> {
   const modules = ['tour/steps.ts', 'picture/view/about.ts'];
   const texts = await Promise.all(modules.map((path) => readFile(join(page, path), 'utf8')));
   const paths = [...texts.join('').matchAll(/\bsource: '(.+?)'/g)].map((match) => match[1] as string);
@@ -75,7 +75,7 @@ function compress(contents: Uint8Array): string {
  * Finds the style sheets of libraries, which style.css imports from the URL path /libraries/. In a source tree, the
  * dashboard's server serves them there.
  */
-const libraryStyles: Plugin = {
+export const libraryStyles: Plugin = {
   name: 'library-styles',
   setup({ onResolve }) {
     onResolve({ filter: /^\/libraries\// }, ({ path }) => ({

@@ -6,6 +6,6 @@ export { baseName, isWithin, resolvePath } from './kernel/paths.ts';
 export { type Input, type Output, Pipe, type Socket, socketPair } from './kernel/streams.ts';
 export type * from './kernel/system.ts';
 export { type Entry, Volume } from './kernel/volume.ts';
-export { Machine } from './machine.ts';
-export { header, type HttpRequest, type HttpResponse, requestHttp, serveHttp } from './network/http.ts';
+export { commandNames, Machine } from './machine.ts';
+export { header, type HttpRequest, type HttpResponse, parseHeader, requestHttp, serveHttp } from './network/http.ts';
 export { serveFolder } from './network/httpd.ts';

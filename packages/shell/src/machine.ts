@@ -34,6 +34,7 @@ const groups: Record<string, Command>[] = [
   { awk, cut, grep, egrep: grep, rev, sort, tr, uniq, wc },
 ];
 const commands = new Map(groups.flatMap((group) => Object.entries(group)));
+export const commandNames: readonly string[] = [...commands.keys()];
 const maxPathFolders = 64;
 
 /**
@@ -86,8 +87,9 @@ export class Machine {
     for (const task of this.#kernel.tasks.values()) task.end();
   }
 
-  #connect(task: Task, { stdin, stdout, stderr, tty }: SpawnOptions): void {
-    const terminal = tty ? new Terminal(stdout) : undefined;
+  #connect(task: Task, options: SpawnOptions): void {
+    const { stdin, stdout, stderr, tty } = options;
+    const terminal = tty ? new Terminal(options, task) : undefined;
     task.setFile(0, terminal ?? { read: async (signal) => stdin?.read(signal) });
     task.setFile(1, terminal ?? { write: (bytes, signal) => stdout.write(bytes, signal) });
     task.setFile(2, terminal ?? { write: (bytes, signal) => stderr.write(bytes, signal) });

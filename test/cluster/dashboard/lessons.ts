@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import type { Locator, Page } from 'playwright-core';
+import type { Frame, Locator, Page } from 'playwright-core';
 import { expect } from 'vitest';
 import { eventually } from '../../harness/wait.ts';
 import { show, type Shell } from './play.ts';
@@ -10,9 +10,13 @@ export const exerciseTitles: readonly string[] = readdirSync(folder).flatMap(
   (name) => /^title: (.*)$/m.exec(readFileSync(new URL(name, folder), 'utf8'))?.[1] ?? [],
 );
 
-/** Goes through the tour, and reads the source of each step. @returns the titles of the steps */
 export async function takeTour(page: Page): Promise<string[]> {
   await show(page, '/tour');
+  return followTour(page);
+}
+
+/** Goes through the tour, and reads the source of each step. @returns the titles of the steps */
+export async function followTour(page: Page | Frame): Promise<string[]> {
   await page.getByRole('button', { name: 'Start the tour' }).click();
   const titles: string[] = [];
   const next = page.getByRole('button', { name: /^(Next|Finish)$/ });
@@ -20,7 +24,7 @@ export async function takeTour(page: Page): Promise<string[]> {
     await page.getByText(`Step ${titles.length + 1} of`).waitFor();
     titles.push((await page.locator('.tour-step h2').textContent())!);
     const source = (await page.locator('.tour-source a').getAttribute('href'))!;
-    expect(await (await page.request.get(new URL(source, page.url()).href)).text()).toContain('export ');
+    expect(await (await fetch(new URL(source, page.url()))).text()).toContain('export ');
     isLast = (await next.textContent()) === 'Finish';
     await clickInWindow(next);
   }
@@ -29,7 +33,7 @@ export async function takeTour(page: Page): Promise<string[]> {
 }
 
 /** Starts an exercise, runs the commands that the page shows for it, and cleans up. */
-export async function solveExercise(page: Page, title: string, shell: Shell): Promise<void> {
+export async function solveExercise(page: Page | Frame, title: string, shell: Shell): Promise<void> {
   await page.getByRole('button', { name: title }).click();
   await page.getByText('Not yet.').waitFor();
   for (const name of ['Give me a hint', 'Another hint', 'Show the solution'])
@@ -51,8 +55,10 @@ export async function solveExercise(page: Page, title: string, shell: Shell): Pr
 
 /** Clicks a button that must be visible without scrolling. */
 async function clickInWindow(button: Locator): Promise<void> {
-  const { y, height } = (await button.boundingBox())!;
-  const scrolled = await button.page().evaluate<number>('scrollY');
-  expect(scrolled + y + height).toBeLessThanOrEqual(button.page().viewportSize()!.height);
+  const overhang = await button.evaluate((element) => {
+    const { scrollY, innerHeight } = element.ownerDocument.defaultView;
+    return element.getBoundingClientRect().bottom + scrollY - innerHeight;
+  });
+  expect(overhang).toBeLessThanOrEqual(0);
   await button.click();
 }

@@ -7,7 +7,9 @@ import { keepAliveMs, secureTls } from '@wherry/daemon';
 import { fastify, type FastifyInstance } from 'fastify';
 import type { Response } from '../request/context.ts';
 import { errorAnswer } from '../request/error-status.ts';
+import type { App } from './app.ts';
 import { headersTimeoutMs, http2Options, maxHeaderBytes, openSession } from './http2.ts';
+import type { RequestState } from './request-state.ts';
 import { sendAnswer } from './respond.ts';
 
 export interface AppOptions {
@@ -32,7 +34,7 @@ const handshakeTimeoutMs = 10_000;
 const lingerMs = 5_000;
 
 /** Returns a fastify app without routes, for HTTP/2 and HTTP/1.1 on one TLS port. Clients choose with ALPN. */
-export function createApp(options: AppOptions): FastifyInstance {
+export function createApp(options: AppOptions): App {
   const tls = { cert: options.cert, key: options.key, ca: options.clientCa, handshakeTimeout: handshakeTimeoutMs };
   const http1Options = {
     maxHeaderSize: maxHeaderBytes,
@@ -53,6 +55,7 @@ export function createApp(options: AppOptions): FastifyInstance {
     frameworkErrors: (_error, _request, reply) =>
       reject(reply.raw as unknown as Response, badRequest('the request path is malformed')),
   }) as unknown as FastifyInstance;
+  app.decorateRequest('state');
   // fastify must not parse bodies: proxies forward them unread, and all others are decoded with the schema of their kind.
   for (const method of ['DELETE', 'OPTIONS', 'PATCH', 'POST', 'PUT', 'QUERY'])
     app.addHttpMethod(method, { hasBody: false, overrideExisting: true });
@@ -71,9 +74,10 @@ export function createApp(options: AppOptions): FastifyInstance {
 }
 
 export async function listen(
-  app: FastifyInstance,
+  created: App,
   address: { host: string; port: number; reusePort: boolean },
 ): Promise<Listener> {
+  const app = created as FastifyInstance;
   const sockets = new Set<TLSSocket>();
   app.server.on('secureConnection', (socket: TLSSocket) => {
     sockets.add(socket);
@@ -133,4 +137,10 @@ function readInSteps(socket: TLSSocket): void {
 function isIdle(socket: TLSSocket): boolean {
   const message = (socket as { _httpMessage?: unknown })._httpMessage;
   return socket.alpnProtocol !== 'h2' && (message === null || message === undefined);
+}
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    state: RequestState;
+  }
 }

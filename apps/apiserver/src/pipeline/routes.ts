@@ -1,7 +1,6 @@
 import { methodNotAllowed, noSuchPath } from '@wherry/apimachinery';
 import { readVersionInfo, type Health } from '@wherry/daemon';
 import { toJwk } from '@wherry/pki/jwt';
-import type { FastifyInstance } from 'fastify';
 import type { ServiceAccountKeys } from '../access/authentication/service-account-keys.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import type { Aggregator } from '../aggregation/aggregator.ts';
@@ -14,6 +13,7 @@ import { tracePath, type Tracer } from '../trace/tracer.ts';
 import type { SubresourceTable } from '../verbs/handler.ts';
 import { historyPath } from '../verbs/past.ts';
 import { route } from '../verbs/route.ts';
+import type { App } from './app.ts';
 import { answerHistory } from './history.ts';
 import { waitForNewDefinition } from './new-definitions.ts';
 import { handle } from './stages.ts';
@@ -40,7 +40,7 @@ export interface RouteOptions {
 type Handler = (context: RequestContext) => Answer | undefined | Promise<Answer | undefined>;
 
 /** Adds all endpoints. Resources come and go with their definitions, so all of them share the routes below /api. */
-export function addRoutes(app: FastifyInstance, options: RouteOptions): void {
+export function addRoutes(app: App, options: RouteOptions): void {
   const { health, tracer } = options;
   const add = (urls: string[], handler: Handler): void => {
     for (const url of urls) app.all(url, handle(forExactPath(url, handler)));

@@ -1,11 +1,11 @@
 import type { IncomingMessage } from 'node:http';
-import type { FastifyInstance, RouteHandlerMethod } from 'fastify';
 import { allow, identify } from '../access/identify.ts';
 import { afterRequestBurst, isRequestTimeUsedUp, startWithOtherWrites } from '../event-loop/request-bursts.ts';
 import { isResponseClosed } from '../request/connection.ts';
 import type { Answer, RequestContext } from '../request/context.ts';
 import { requestedTimeoutMs } from '../request/query-values.ts';
 import { isLongRunning } from '../request/request-info.ts';
+import type { App, AppHandler } from './app.ts';
 import { readBody } from './read-body.ts';
 import { RequestState, resetConnection, type PipelineOptions } from './request-state.ts';
 import { readSentMetadata } from './sent-metadata.ts';
@@ -17,8 +17,7 @@ import { readSentMetadata } from './sent-metadata.ts';
 const stages = [authenticate, audit, authorize, injectFault, waitForSeat];
 
 /** Adds the stages to all routes of an app, as hooks. */
-export function addStages(app: FastifyInstance, options: PipelineOptions): void {
-  app.decorateRequest('state');
+export function addStages(app: App, options: PipelineOptions): void {
   app.addHook('onRequest', async (request, reply) => {
     if (isRequestTimeUsedUp() && !isUrgent(request.raw)) await afterRequestBurst();
     if (isResponseClosed(reply.raw)) reply.hijack();
@@ -76,7 +75,7 @@ async function waitForSeat(state: RequestState, options: PipelineOptions): Promi
 export type RouteHandler = (context: RequestContext) => Answer | Promise<Answer>;
 
 /** The last stage: reads the body, calls the handler of the route, and sends its answer. */
-export function handle(handler: RouteHandler): RouteHandlerMethod {
+export function handle(handler: RouteHandler): AppHandler {
   return async ({ state }, reply) => {
     // Lists and watches are written piece by piece, so respond.ts sends all responses itself.
     reply.hijack();
@@ -103,10 +102,4 @@ export function handle(handler: RouteHandler): RouteHandlerMethod {
  */
 function isUrgent({ url = '' }: IncomingMessage): boolean {
   return /^\/(readyz|livez|healthz|apis\/coordination\.k8s\.io\/v1\/namespaces\/[^/?]+\/leases\/)/.test(url);
-}
-
-declare module 'fastify' {
-  interface FastifyRequest {
-    state: RequestState;
-  }
 }

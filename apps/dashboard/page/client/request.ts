@@ -1,4 +1,5 @@
 import { StatusError, statusError, type Status } from '@wherry/apimachinery';
+import { host } from './host.ts';
 import { sessionKey } from './session.ts';
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -51,7 +52,7 @@ export async function send(url: string, init: RequestInit): Promise<Response> {
   const isRead = init.method === 'GET' || /\.k8s\.io\/v1\/(namespaces\/[^/]+\/local|self)subject\w*reviews$/.test(url);
   for (let attempt = 1; ; attempt++)
     try {
-      return await fetch(url, init);
+      return await (url.startsWith('/cluster/') ? host.fetch(url, init) : fetch(url, init));
     } catch (error) {
       if (!isRead || attempt === attempts || (error as Error).name === 'AbortError') throw error;
       await new Promise((resolve) => setTimeout(resolve, retryMs));

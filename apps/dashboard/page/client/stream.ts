@@ -1,4 +1,5 @@
 import type { Status } from '@wherry/apimachinery';
+import { host } from './host.ts';
 import { ConnectionError, formatQuery, toError, type Query } from './request.ts';
 import { sessionKey } from './session.ts';
 
@@ -78,7 +79,7 @@ export async function* streamLines(path: string, options: StreamOptions): AsyncG
  * Kubernetes, such as `v5.channel.k8s.io`.
  */
 export function openSocket(path: string, query: Query | undefined, ...protocols: string[]): WebSocket {
-  const socket = new WebSocket(`/cluster${path}${formatQuery(query)}`, [
+  const socket = host.openSocket(`/cluster${path}${formatQuery(query)}`, [
     ...protocols,
     `session-key.wherry.io.${sessionKey()}`,
   ]);

@@ -1,4 +1,5 @@
 import { readSnapshot, type Snapshot } from '@wherry/diagnosis';
+import { host } from '../client/host.ts';
 import { isForbidden, request } from '../client/request.ts';
 import { streamLines } from '../client/stream.ts';
 import type { Moment } from '../state/moment.ts';
@@ -9,7 +10,7 @@ const denials = new Map<string, { readonly error: Error; readonly untilMs: numbe
 
 /** Reads the objects that the diagnosis needs: those of a namespace or of the cluster, now or at a past moment. */
 export function readCluster(namespace: string | undefined, moment?: Moment): Promise<Snapshot> {
-  const nowMs = moment === undefined ? Date.now() : Date.parse(moment.time);
+  const nowMs = moment === undefined ? host.nowMs() : Date.parse(moment.time);
   return readSnapshot((path, accept) => get(path, accept, moment), { namespace, nowMs });
 }
 

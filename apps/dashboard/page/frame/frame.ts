@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { html } from 'htm/preact';
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import { findRoute, routes } from '../routes.ts';
-import { setQuery, useAddress } from '../state/address.ts';
+import { linkTo, setQuery, useAddress } from '../state/address.ts';
 import { useObject } from '../state/live-list.ts';
 import { useMomentOfAddress } from '../state/moment.ts';
 import { EmptyState, ErrorNotice, Loading } from '../ui/notice.ts';
@@ -70,7 +70,7 @@ function CurrentView(): VNode {
     if (loaded !== undefined) preload();
   }, [loaded !== undefined]);
   if (found === undefined)
-    return html`<${EmptyState} title="This page does not exist"><a href="/">Go to the overview</a><//>`;
+    return html`<${EmptyState} title="This page does not exist"><a href=${linkTo('/')}>Go to the overview</a><//>`;
   if (loaded?.path !== pattern) return html`<${Loading} />`;
   if (loaded?.view === undefined)
     return html`<${ErrorNotice} error=${loaded?.error} onRetry=${() => setAttempt(attempt + 1)} />`;

@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import { html } from 'htm/preact';
 import { useState } from 'preact/hooks';
+import { host } from '../client/host.ts';
 import { linkTo, useAddress } from '../state/address.ts';
 import { findKind, useKinds } from '../state/discovery.ts';
 import { Icon } from '../ui/icon.ts';
@@ -78,7 +79,7 @@ export function Navigation(): VNode {
   return html`<nav class=${isOpen ? 'navigation open' : 'navigation'} aria-label="Views"
     onKeyDown=${(event: KeyboardEvent) => event.key === 'Escape' && setOpen(false)}>
     <div class="navigation-head">
-      <a class="brand" href=${linkTo('/')}><img src="/page/icon.svg" alt="" width="24" height="24" />Wherry</a>
+      <a class="brand" href=${linkTo('/')}><img src=${host.urlOfFile('/page/icon.svg')} alt="" width="24" height="24" />Wherry</a>
       <button class="icon-button navigation-toggle" aria-expanded=${isOpen ? 'true' : 'false'} aria-label="Views"
         onClick=${() => setOpen(!isOpen)}><${Icon} name=${isOpen ? 'close' : 'menu'} /></button>
     </div>

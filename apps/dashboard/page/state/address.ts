@@ -1,3 +1,4 @@
+import { host } from '../client/host.ts';
 import { createStore, useStore } from './store.ts';
 import { userNamespace } from './user-namespace.ts';
 
@@ -15,7 +16,7 @@ export function useAddress(): Address {
 
 /** Opens another view. Parameters that apply to all views are kept, unless `path` has them. */
 export function navigate(path: string): void {
-  history.pushState(null, '', linkTo(path));
+  host.window.history.pushState(null, '', linkTo(path));
   store.set(readAddress());
   scrollTo(0, 0);
   // The keyboard continues in the new view, not at the link that opened it.
@@ -28,7 +29,7 @@ export function navigate(path: string): void {
  */
 export function setQuery(changes: Readonly<Record<string, string | undefined>>): void {
   const { path, query } = store.get();
-  history.replaceState(null, '', formatAddress(path, { ...query, ...changes }));
+  host.window.history.replaceState(null, '', formatAddress(path, { ...query, ...changes }));
   store.set(readAddress());
 }
 
@@ -49,26 +50,29 @@ export function startNavigation(): void {
   const startsInOwn = isLimited || (token !== undefined && name !== 'default');
   // The token of the first address has been used up, and does not belong into the history of the browser.
   setQuery({ token: undefined, namespace: namespace ?? (startsInOwn ? name : undefined) });
-  addEventListener('popstate', () => store.set(readAddress()));
+  host.window.addEventListener('popstate', () => store.set(readAddress()));
   addEventListener('click', (event) => {
     const link = event.target instanceof Element ? event.target.closest('a') : null;
     const isPlain = event.button === 0 && !event.metaKey && !event.ctrlKey && !event.shiftKey && !event.altKey;
     if (link === null || !isPlain || event.defaultPrevented || link.target !== '' || link.hasAttribute('download'))
       return;
-    // Links to a part of this view are left to the browser.
-    if (link.origin !== location.origin || link.hash !== '') return;
+    const href = link.getAttribute('href') ?? '';
+    // Links to other sites, and to a part of this view, are left to the browser.
+    if (link.origin !== location.origin || !href.startsWith(`${host.linkPrefix}/`)) return;
     event.preventDefault();
-    navigate(link.pathname + link.search);
+    navigate(href.slice(host.linkPrefix.length));
   });
 }
 
 function readAddress(): Address {
-  return { path: location.pathname, query: Object.fromEntries(new URLSearchParams(location.search)) };
+  const { pathname, search, hash } = host.window.location;
+  const [, path = '/', query = ''] = /^#?(\/[^?]*)(.*)/.exec(host.linkPrefix ? hash : pathname + search) ?? [];
+  return { path, query: Object.fromEntries(new URLSearchParams(query)) };
 }
 
 function formatAddress(path: string, query: Readonly<Record<string, string | undefined>>): string {
   const pairs = Object.entries(query).filter(
     (pair): pair is [string, string] => pair[1] !== undefined && pair[1] !== '',
   );
-  return pairs.length === 0 ? path : `${path}?${new URLSearchParams(pairs).toString()}`;
+  return host.linkPrefix + (pairs.length === 0 ? path : `${path}?${new URLSearchParams(pairs).toString()}`);
 }

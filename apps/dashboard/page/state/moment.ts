@@ -1,5 +1,6 @@
 import { StatusError } from '@wherry/apimachinery';
 import { useEffect, useState } from 'preact/hooks';
+import { host } from '../client/host.ts';
 import { request } from '../client/request.ts';
 import { streamLines } from '../client/stream.ts';
 import { setQuery, useAddress } from './address.ts';
@@ -29,7 +30,7 @@ export function useMoment(): Moment | undefined {
 /** Returns the time that the page shows, in milliseconds: the present, or that of the past moment. */
 export function shownTimeMs(): number {
   const { time } = moment.get() ?? {};
-  return time === undefined ? Date.now() : Date.parse(time);
+  return time === undefined ? host.nowMs() : Date.parse(time);
 }
 
 /** Returns the range of times that can be shown, or undefined if this apiserver has no history. */

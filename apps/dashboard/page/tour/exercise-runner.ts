@@ -1,4 +1,5 @@
 import { StatusError } from '@wherry/apimachinery';
+import { host } from '../client/host.ts';
 import { isAllowed } from '../client/access.ts';
 import { discover } from '../client/discovery.ts';
 import { createObject, deleteObject, listObjects } from '../client/objects.ts';
@@ -53,7 +54,7 @@ export class ExerciseRunner {
 
   /** Returns the exercise that was running when the user left the page. */
   async restore(exercises: readonly Exercise[]): Promise<Running | undefined> {
-    const namespace = this.sharedNamespace ?? localStorage.getItem(namespaceKey);
+    const namespace = this.sharedNamespace ?? host.storage.getItem(namespaceKey);
     if (namespace === null) return undefined;
     const { items } = await listObjects(deployments, { namespace, labelSelector: exerciseLabel });
     const exercise = exercises.find(({ id }) => id === items[0]?.metadata.labels?.[exerciseLabel]);
@@ -63,7 +64,7 @@ export class ExerciseRunner {
   async start(exercise: Exercise): Promise<Running> {
     if (this.sharedNamespace === undefined) await removeForgotten();
     const namespace = this.sharedNamespace ?? (await openSandbox('exercise'));
-    if (this.sharedNamespace === undefined) localStorage.setItem(namespaceKey, namespace);
+    if (this.sharedNamespace === undefined) host.storage.setItem(namespaceKey, namespace);
     const created: KubeObject[] = [];
     try {
       for (const object of objectsOf(exercise, namespace)) {
@@ -84,7 +85,7 @@ export class ExerciseRunner {
 
   async #remove(namespace: string, objects: readonly KubeObject[]): Promise<void> {
     if (this.sharedNamespace === undefined) {
-      localStorage.removeItem(namespaceKey);
+      host.storage.removeItem(namespaceKey);
       return await closeSandbox(namespace).catch(ignoreNotFound);
     }
     for (const object of objects)

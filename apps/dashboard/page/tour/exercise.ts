@@ -32,13 +32,37 @@ export interface Exercise {
   readonly apps: readonly App[];
 }
 
+const goalTypes: readonly Goal['type'][] = ['ready', 'endpoints', 'quota', 'connection', 'access'];
+
 /** Label of all objects of an exercise, with its ID as the value. */
 export const exerciseLabel = 'dashboard.wherry.io/exercise';
 
 /** Reads the exercises that `index.yaml` lists. @param read returns the text of a file in `exercises/` */
 export async function loadExercises(read: (name: string) => Promise<string>): Promise<Exercise[]> {
   const ids = parse(await read('index.yaml')) as string[];
-  return Promise.all(ids.map(async (id) => ({ ...(parse(await read(`${id}.yaml`)) as Exercise), id })));
+  return Promise.all(ids.map(async (id) => parseExercise(id, await read(`${id}.yaml`))));
+}
+
+const isText = (value: unknown): boolean => typeof value === 'string' && value !== '';
+const isListOf = <T>(list: readonly T[] | undefined, isValid: (item: T | undefined) => boolean): boolean =>
+  Array.isArray(list) && list.every(isValid);
+
+/** Parses the file of an exercise. The apiserver checks its objects. @throws {Error} with the first invalid field */
+export function parseExercise(id: string, text: string): Exercise {
+  const given: Partial<Exercise> = { ...(parse(text, { logLevel: 'error', uniqueKeys: false }) as object), id };
+  const { hints, goal, objects = [], apps } = given;
+  const texts = ['title', 'task', 'look', 'solution', 'explanation'] as const;
+  const needs = {
+    ...Object.fromEntries(texts.map((name) => [`a text in "${name}"`, isText(given[name])])),
+    'a list of texts in "hints"': isListOf(hints, isText),
+    [`a "goal" with one of the types ${goalTypes.join(', ')}`]: goalTypes.some((type) => type === goal?.type),
+    'apiVersion, kind and metadata.name in each of its "objects"': isListOf(objects, (one) =>
+      [one?.apiVersion, one?.kind, one?.metadata?.name].every(isText),
+    ),
+    'a list of "apps", each with a name': isListOf(apps, (app) => isText(app?.name)) && apps?.length !== 0,
+  };
+  for (const [need, isMet] of Object.entries(needs)) if (!isMet) throw new Error(`The exercise needs ${need}.`);
+  return given as Exercise;
 }
 
 /** Returns the objects of an exercise, in the order of their creation. */

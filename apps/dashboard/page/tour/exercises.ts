@@ -1,6 +1,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { host } from '../client/host.ts';
 import { describeError, send } from '../client/request.ts';
 import { Stage } from '../picture/view/stage.ts';
 import { usePicture, useRefresh } from '../picture/view/use-picture.ts';
@@ -10,7 +11,7 @@ import { userNamespace } from '../state/user-namespace.ts';
 import { Loading } from '../ui/notice.ts';
 import { CurrentExercise } from './current-exercise.ts';
 import { ExerciseRunner, type Running } from './exercise-runner.ts';
-import { loadExercises, type Exercise } from './exercise.ts';
+import { loadExercises, parseExercise, type Exercise } from './exercise.ts';
 
 interface Course {
   readonly runner: ExerciseRunner;
@@ -76,23 +77,24 @@ function Panel({ namespace }: { readonly namespace: string }): VNode {
     return undefined;
   };
   return html`${notice}<${CurrentExercise} ...${running}
-    onSolved=${() => localStorage.setItem(solvedKey, [...readSolved().add(running.exercise.id)].join(','))}
+    onSolved=${() => host.storage.setItem(solvedKey, [...readSolved().add(running.exercise.id)].join(','))}
     onEnd=${() => change(end)} />`;
 }
 
 async function openCourse(namespace: string): Promise<Course> {
   const [runner, exercises] = await Promise.all([ExerciseRunner.create(namespace), loadExercises(readExerciseFile)]);
+  if (host.extraExercise !== undefined) exercises.unshift(parseExercise('extra', host.extraExercise));
   return { runner, exercises, obstacles: await Promise.all(exercises.map((one) => runner.findObstacle(one))) };
 }
 
 async function readExerciseFile(name: string): Promise<string> {
-  const response = await send(`/page/tour/exercises/${name}`, { method: 'GET' });
+  const response = await send(host.urlOfFile(`/page/tour/exercises/${name}`), { method: 'GET' });
   if (!response.ok) throw new Error(`The file ${name} of the exercises is missing.`);
   return response.text();
 }
 
 function readSolved(): Set<string> {
-  return new Set(localStorage.getItem(solvedKey)?.split(','));
+  return new Set(host.storage.getItem(solvedKey)?.split(','));
 }
 
 interface ListProps extends Course {

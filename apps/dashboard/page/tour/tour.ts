@@ -10,6 +10,7 @@ import { SourceLink } from '../picture/view/source-link.ts';
 import { Stage } from '../picture/view/stage.ts';
 import { usePicture, useRefresh, type LivePicture } from '../picture/view/use-picture.ts';
 import { useSnapshot } from '../picture/view/use-snapshot.ts';
+import { linkTo } from '../state/address.ts';
 import { recordTour } from './record-tour.ts';
 import type { ShownStep } from './steps.ts';
 
@@ -124,7 +125,7 @@ function Around({ state, isConnected, onStart }: { state: State; isConnected: bo
         <p>No component gave another one an order. Each one watched the API server, saw what was missing, and did its part. That
           is why Kubernetes can lose any of them, and go on when it is back.</p>
         <p>The Deployment and its namespace are being removed.</p>
-        <div class="tour-buttons"><a href="/exercises">Try an exercise</a><button onClick=${onStart}>Again</button></div>` as VNode;
+        <div class="tour-buttons"><a href=${linkTo('/exercises')}>Try an exercise</a><button onClick=${onStart}>Again</button></div>` as VNode;
     case 'failed':
       return html`<h2>The tour cannot go on</h2><p class="picture-problem" role="alert">${state.message}</p>
         <div class="tour-buttons"><button class="primary" onClick=${onStart}>Try again</button></div>` as VNode;

@@ -1,3 +1,4 @@
+import { host } from '../client/host.ts';
 import { createStore, type Store } from '../state/store.ts';
 
 type Theme = 'auto' | 'light' | 'dark';
@@ -10,12 +11,12 @@ export const theme: Store<Theme> = createStore<Theme>('auto');
 
 /** Applies the theme that the user selected during the last visit. */
 export function restoreTheme(): void {
-  apply(themes.find((one) => one === localStorage.getItem(storageKey)) ?? 'auto');
+  apply(themes.find((one) => one === host.storage.getItem(storageKey)) ?? 'auto');
 }
 
 export function nextTheme(): void {
   apply(themes[(themes.indexOf(theme.get()) + 1) % themes.length] ?? 'auto');
-  localStorage.setItem(storageKey, theme.get());
+  host.storage.setItem(storageKey, theme.get());
 }
 
 function apply(chosen: Theme): void {

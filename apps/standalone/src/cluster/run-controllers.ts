@@ -27,16 +27,12 @@ export function prepareControllers(
   const { names = ['*'], ...overrides } = options;
   const defaults = Object.fromEntries(Object.entries(flags).map(([name, { default: value }]) => [name, value]));
   const settings = { ...defaults, ...overrides } as Options;
-  const enabledControllers = selectControllers(
-    createControllers(settings, {
-      rootCa: credentials.servingCa,
-      signingCa: credentials.clientCa,
-      tokenKey: createPrivateKey(credentials.serviceAccountKey),
-    }),
-    names,
-  );
+  const { servingCa: rootCa, clientCa, serviceAccountKey: key } = credentials;
+  const files = { rootCa, signingCa: clientCa.key ? clientCa : undefined, tokenKey: key ? createPrivateKey(key) : undefined };
+  const enabledControllers = selectControllers(createControllers(settings, files), names);
   return ({ startingComponents, ...context }, signal) => {
     startingComponents.add('controllers');
-    return run({ ...context, controllers: enabledControllers }, signal, () => startingComponents.delete('controllers'));
+    const started = (): void => void startingComponents.delete('controllers');
+    return run({ ...context, controllers: enabledControllers }, signal, started).finally(started);
   };
 }

@@ -19,6 +19,8 @@ interface NodesContext {
 }
 
 export const lostAfterMs = 40_000;
+/** The size of the nodes of `play`, so that a learner can fill one. */
+export const laptopCapacity = { cpu: '4', memory: '8Gi' };
 /** The folder beside the store with the files of volumes. It exists if the cluster has ever run programs. */
 export const volumesFolder = 'volumes';
 

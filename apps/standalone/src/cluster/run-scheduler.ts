@@ -32,6 +32,7 @@ export async function prepareScheduler(
     try {
       await Promise.all([informers.run(signal), work()]);
     } finally {
+      startingComponents.delete('scheduler');
       await close();
     }
   };

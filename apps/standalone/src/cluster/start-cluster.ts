@@ -6,7 +6,7 @@ import { defaults, readServiceAccountKeys, startApiserver, type Apiserver } from
 import { RestClient, type ClientConfig, type KubeconfigFile } from '@wherry/client';
 import { createLogger, Health, type Logger, ZPages } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
-import { openMemoryStore, openStore, type Storage } from '@wherry/store';
+import { openMemoryStore, openStore, type OpenStoreOptions, type Storage } from '@wherry/store';
 import { applyAddOnObjects } from '../add-ons/add-on-objects.ts';
 import { NodeServer } from '../add-ons/node-server.ts';
 import type { AutoscalerContext } from '../add-ons/vertical-autoscaler.ts';
@@ -21,6 +21,7 @@ import { SimulatedClock, type ClusterClock } from '../time/cluster-clock.ts';
 import { createClusterIdleWaiter } from '../time/cluster-idle-waiter.ts';
 import { createAccess } from './access.ts';
 import { checkOptions } from './check-options.ts';
+import { RunningComponents, type Components } from './components.ts';
 import {
   createCredentials,
   loadCredentials,
@@ -30,7 +31,7 @@ import {
 } from '../credentials.ts';
 import type { KubeconfigUser } from './kubeconfig.ts';
 import type { ClusterOptions } from './options.ts';
-import { prepareControllers } from './run-controllers.ts';
+import { prepareControllers, type ComponentContext } from './run-controllers.ts';
 import { familiesOf, lostAfterMs, nodeNames, nodeOptions, openPrograms, runNodes } from './run-nodes.ts';
 import { prepareScheduler } from './run-scheduler.ts';
 
@@ -45,6 +46,8 @@ export interface Cluster extends AsyncDisposable {
   readonly kubeconfig: KubeconfigFile;
   readonly kubeconfigText: string;
   readonly nodes: SimulatedNodes;
+  /** Stops and starts the scheduler or the controllers. */
+  readonly components: Components;
   /** Injects faults into requests and watches. */
   readonly faults: Faults;
   /** Clock of all components. Advance it to skip the wait for leases, schedules, deadlines and back-offs. */
@@ -80,23 +83,26 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   return startClusterWith(options.programs ? { ...options, realistic: true } : options);
 }
 
-/** The parts that envtest provides. The caller closes the storage. */
+/** The parts that envtest and the playground provide. */
 interface ClusterParts {
-  readonly credentials: ClusterCredentials;
-  readonly storage: Storage;
+  readonly credentials?: ClusterCredentials;
+  /** An open store, which the caller closes. With it, the default service account exists only if its controller runs. */
+  readonly storage?: Storage;
+  /** The store to open, in place of the one in the data folder. */
+  readonly storeOptions?: OpenStoreOptions;
+  readonly clock?: SimulatedClock;
 }
 
-/** Starts a cluster. With `parts`, the cluster has a default service account only if its controller runs. */
-export async function startClusterWith(options: ClusterOptions, parts?: ClusterParts): Promise<Cluster> {
+export async function startClusterWith(options: ClusterOptions, parts: ClusterParts = {}): Promise<Cluster> {
   await using resources = new AsyncDisposableStack();
   const log = options.log ?? silentLogger();
   const { store = 'memory' } = options;
-  const clock = new SimulatedClock();
+  const { clock = new SimulatedClock() } = parts;
   const [credentials, storage] = await Promise.all([
-    parts?.credentials ?? (store === 'memory' ? createCredentials() : loadCredentials(join(store.path, 'pki'))),
-    parts?.storage ?? openStorage(store, clock),
+    parts.credentials ?? (store === 'memory' ? createCredentials() : loadCredentials(join(store.path, 'pki'))),
+    parts.storage ?? openStorage(store, clock, parts.storeOptions),
   ]);
-  if (parts === undefined) resources.use(storage);
+  if (parts.storage === undefined) resources.use(storage);
   const { tokens, tokenFile } = createComponentTokens();
   const faults: ClusterFaults = new ClusterFaults((kind) => server.serves(kind));
   const network = options.sockets === false ? new MemoryNetwork() : undefined;
@@ -124,25 +130,20 @@ export async function startClusterWith(options: ClusterOptions, parts?: ClusterP
   const programs = resources.use(await openPrograms(options, nodesContext));
   const components = resources.use(new RunningComponents(log));
   const nodes = runNodes(options, nodesContext, programs, components);
-  const runControllers = createControllers(options, credentials);
+  const { scheduler = true, controllers = true } = options;
   const client = clientOf('admin');
   await Promise.all([
     nodes.add(nodeNames(options), nodeOptions(options)),
-    runControllers && !parts && ensureDefaultAccount(client),
+    controllers && !parts.storage && ensureDefaultAccount(client),
     nodeServer && applyAddOnObjects(componentClients[0], { port: nodeServer.port, ca: credentials.servingCa }),
   ]);
   const startingComponents = new Set<string>();
   // Scheduler and controllers start last, because their initial lists would delay the first requests.
-  const { scheduler = true } = options;
-  if (scheduler !== false) {
-    const context = { client: componentClients[1], log, clock, startingComponents };
-    components.run('scheduler', await prepareScheduler(scheduler === true ? {} : scheduler, context));
-  }
-  if (runControllers !== undefined) {
-    components.run('controllers', (signal) =>
-      runControllers({ client: componentClients[2], log, clock, startingComponents }, signal),
-    );
-  }
+  const contextOf = (index: 1 | 2) => ({ client: componentClients[index], log, clock, startingComponents });
+  if (scheduler)
+    await components.runRestartable('scheduler', () => prepareScheduler(scheduler === true ? {} : scheduler, contextOf(1)));
+  if (controllers)
+    await components.runRestartable('controllers', async () => createControllers(options, credentials, contextOf(2)));
   if (autoscalerClient !== undefined)
     await startAutoscaler(options, components, { admin: client, client: autoscalerClient, credentials, clock, log });
   const watching = [...componentClients, autoscalerClient].filter((one) => one !== undefined);
@@ -157,6 +158,7 @@ export async function startClusterWith(options: ClusterOptions, parts?: ClusterP
     ...createAccess(configOf('admin'), credentials, activeResources),
     client,
     nodes,
+    components,
     faults,
     clock,
     apply: (sources, applyOptions) => apply(client, sources, applyOptions),
@@ -214,41 +216,8 @@ function connectClock(clock: SimulatedClock, context: ClockContext): void {
   });
 }
 
-/** Scheduler, controllers and simulated nodes, which run until the cluster stops. */
-class RunningComponents implements AsyncDisposable {
-  readonly #log: Logger;
-  readonly #stop = new AbortController();
-  readonly #running: Promise<void>[] = [];
-
-  constructor(log: Logger) {
-    this.#log = log;
-  }
-
-  run(name: string, work: (signal: AbortSignal) => Promise<void>): void {
-    const { signal } = this.#stop;
-    const running = work(signal).catch((error: unknown) => {
-      // The component was stopped during its start.
-      if (!signal.aborted || (error as Error).name !== 'AbortError') throw error;
-    });
-    // The dispose method throws the error again. Without this handler it would be an unhandled rejection until then.
-    running.catch((error: unknown) => this.#log.error({ err: error, component: name }, 'component ended'));
-    this.#running.push(running);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#stop.abort();
-    const ended = await Promise.allSettled(this.#running);
-    const failed = ended.filter((result) => result.status === 'rejected');
-    if (failed.length > 0)
-      throw new AggregateError(
-        failed.map(({ reason }) => reason),
-        'a component of the cluster has failed',
-      );
-  }
-}
-
 /** Opens the store, in memory or in a directory. Its leases use the cluster's clock. */
-function openStorage(store: 'memory' | { readonly path: string }, clock: SimulatedClock): Promise<Storage> {
+function openStorage(store: 'memory' | { readonly path: string }, clock: SimulatedClock, given: OpenStoreOptions | undefined): Promise<Storage> {
   const storeClock = {
     nowMs: () => clock.monotonicMs(),
     after: (delayMs: number, callback: () => void) => clock.afterInBackground(delayMs, callback),
@@ -256,7 +225,7 @@ function openStorage(store: 'memory' | { readonly path: string }, clock: Simulat
   };
   return store === 'memory'
     ? openMemoryStore({ clock: storeClock })
-    : openStore({ path: join(store.path, 'store'), clock: storeClock });
+    : openStore({ ...(given ?? { path: join(store.path, 'store') }), clock: storeClock });
 }
 
 interface ServerContext {
@@ -324,12 +293,12 @@ function startServer(options: ClusterOptions, context: ServerContext): Promise<A
   });
 }
 
-function createControllers(options: ClusterOptions, credentials: ClusterCredentials) {
-  const { controllers = true } = options;
-  if (controllers === false) return undefined;
+function createControllers(options: ClusterOptions, credentials: ClusterCredentials, context: ComponentContext) {
+  const { controllers } = options;
   const lostMs = nodeOptions(options).lostAfterMs ?? lostAfterMs;
   const timing = { nodeMonitorGracePeriod: lostMs, nodeMonitorPeriod: Math.min(5_000, lostMs / 8) };
-  return prepareControllers({ ...timing, ...(controllers === true ? {} : controllers) }, credentials);
+  const run = prepareControllers({ ...timing, ...(typeof controllers === 'object' && controllers) }, credentials);
+  return (signal: AbortSignal) => run(context, signal);
 }
 
 /** Creates the default service account, which pods need, without waiting for its controller. */

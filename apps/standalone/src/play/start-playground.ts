@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { nodes } from '@wherry/api';
 import type { ClientConfig } from '@wherry/client';
 import { describeLostKeys, findLostKeys } from '@wherry/pki/cluster-keys';
-import { volumesFolder } from '../cluster/run-nodes.ts';
+import { laptopCapacity as capacity, volumesFolder } from '../cluster/run-nodes.ts';
 import { InputFileError } from '../nodes/pod-runtime.ts';
 import { startCluster, type Cluster } from '../cluster/start-cluster.ts';
 
@@ -26,9 +26,6 @@ export interface Playground extends AsyncDisposable {
   readonly kubeconfig: string;
   readonly runsPrograms: boolean;
 }
-
-/** A laptop's size, so that a learner can fill a node. */
-const capacity = { cpu: '4', memory: '8Gi' };
 
 /** Starts the cluster of `wherry play`. @throws {Error} with one line for the user */
 export async function startPlayground(options: PlayOptions): Promise<Playground> {

@@ -22,7 +22,10 @@ export async function exec(
     // The script does not wait for this line, so a client that does not read must not receive it.
     if (stream?.writable && stream.writableLength < 1 << 20) stream.write(line);
   };
-  const process = machine.spawn({ command: command.map(toBytes), stdin, stdout, stderr, tty, onNotSimulated });
+  let width: number | undefined;
+  client.onResize((size) => (width = size.width));
+  const streams = { stdin, stdout, stderr, tty, columns: () => width };
+  const process = machine.spawn({ command: command.map(toBytes), ...streams, onNotSimulated });
   if (typeof process === 'string') throw new Error(`OCI runtime exec failed: exec failed: ${process}`);
   if (stdin) void copyInput(client, stdin).then(() => stdin.end());
   const code = await Promise.race([process.exited, waitForAbort(client.disconnected)]);

@@ -37,9 +37,18 @@ const extraMs = 110;
 export class SimulatedClock implements ClusterClock {
   readonly workers = new Set<Worker>();
   readonly #timers = new Set<ClusterTimer>();
-  #offsetMs = 0;
+  #offsetMs: number;
   #cluster: ClusterActivity | undefined;
   #isAdvancing = false;
+
+  constructor(aheadMs = 0) {
+    this.#offsetMs = aheadMs;
+  }
+
+  /** The time by which this clock is ahead of the system's. */
+  get aheadMs(): number {
+    return this.#offsetMs;
+  }
 
   epochMs(): number {
     return Date.now() + this.#offsetMs;

@@ -54,7 +54,7 @@ export function completionFlags(flags: Flags): string[] {
   );
 }
 
-function flagsWithValue(flags: Flags): string[] {
+export function flagsWithValue(flags: Flags): string[] {
   return completionFlags(
     Object.fromEntries(
       Object.entries(flags).filter(([, { kind, noOptDefault }]) => kind !== 'bool' && noOptDefault === undefined),

@@ -43,9 +43,12 @@ export interface Process {
   /** The arguments after the name. */
   readonly args: readonly string[];
   readonly env: ReadonlyMap<string, string>;
+  readonly cwd: string;
   readonly stdin: Input;
   /** Aborts when the process has ended or was killed. */
   readonly signal: AbortSignal;
+  /** Returns a standard stream. A process that makes a terminal raw must undo this before it ends. */
+  file(number: 0 | 1): { readonly isTerminal?: boolean; isRaw?: boolean };
   print(bytes: string): Promise<void>;
   printError(bytes: string): Promise<void>;
   /** `Infinity` waits without a timer. */
@@ -65,6 +68,10 @@ export interface SpawnOptions {
   readonly stderr: Output;
   /** Adds a terminal: echo, line editing, history, Ctrl-C, Ctrl-D and a prompt. All output then goes to `stdout`. */
   readonly tty?: boolean | undefined;
+  /** Returns the width of the terminal, which is needed to edit a line that fills several rows. */
+  readonly columns?: (() => number | undefined) | undefined;
+  /** Returns the possible last words of a line, for the Tab key. Both are text, not bytes. */
+  readonly complete?: ((line: string, cwd: string) => Promise<readonly string[]>) | undefined;
   /** Process 1 ignores signals without a handler, except KILL from the host. Its end kills all other processes. */
   readonly isInit?: boolean | undefined;
   /** Awaited for each command and each 4 KiB of work. Only this function lets the event loop run in a busy script. */

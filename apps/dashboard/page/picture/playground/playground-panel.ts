@@ -2,6 +2,7 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { describeError } from '../../client/request.ts';
+import { linkTo } from '../../state/address.ts';
 import { playground } from './playground.ts';
 
 type Action = 'addPod' | 'deletePod' | 'update' | 'remove';
@@ -39,7 +40,7 @@ export function PlaygroundPanel(): VNode {
       namespace === undefined
         ? html`<p>See it for yourself: start a small application, and follow the messages.</p>
             <div class="tour-buttons"><button class="primary" disabled=${isBusy} onClick=${() => void run(() => playground.start())}>
-              Start three pods</button><a href="/tour">Take the tour</a></div>`
+              Start three pods</button><a href=${linkTo('/tour')}>Take the tour</a></div>`
         : html`<p>Your application runs. What happens if you …</p>
             <div class="tour-buttons">${actions.map(
               ([name, text, title]) =>

@@ -1,3 +1,4 @@
+import { host } from '../../client/host.ts';
 import { createObject, deleteObject, listObjects } from '../../client/objects.ts';
 import type { KubeObject, ResourceRef } from '../../client/resource.ts';
 
@@ -57,7 +58,7 @@ const maxLessonMs = 3_600_000;
 export async function removeForgotten(): Promise<void> {
   const { items } = await listObjects(namespaces, { labelSelector: `${label} in (tour,exercise)` });
   const left = items.filter(({ metadata: { creationTimestamp = '', deletionTimestamp } }) => {
-    return deletionTimestamp === undefined && Date.now() - Date.parse(creationTimestamp) > maxLessonMs;
+    return deletionTimestamp === undefined && host.nowMs() - Date.parse(creationTimestamp) > maxLessonMs;
   });
   await Promise.all(left.map(({ metadata }) => closeSandbox(metadata.name)));
 }

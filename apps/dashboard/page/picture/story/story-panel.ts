@@ -2,6 +2,7 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { RequestLog, TimelineStep } from '@wherry/client/trace';
+import { host } from '../../client/host.ts';
 import { ObjectFindings } from '../../diagnosis/findings.ts';
 import { formatDuration } from '../view/format-time.ts';
 import type { ObjectName, Select } from '../view/selection.ts';
@@ -52,7 +53,7 @@ function useStory({
     const reader = new StoryReader(read, log, object);
     const next = async (): Promise<void> => {
       try {
-        const found = document.hidden ? undefined : await reader.next(Date.now());
+        const found = document.hidden ? undefined : await reader.next(host.nowMs());
         if (!isOpen) return;
         if (found !== undefined) setStory(found);
         setProblem(undefined);

@@ -1,0 +1,34 @@
+/** Everything that depends on the place where the page runs. */
+export interface Host {
+  /** Sends a request to the cluster. The URL starts with /cluster/. */
+  fetch(url: string, init: RequestInit): Promise<Response>;
+  openSocket(url: string, protocols: string[]): WebSocket;
+  /** Returns the time of the cluster. */
+  nowMs(): number;
+  /** Returns the URL of a file below /page/ or /sources/. */
+  urlOfFile(path: string): string;
+  readonly storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>;
+  /** The window whose address names the view, and the text before the path of a view in a link. */
+  readonly window: Window;
+  readonly linkPrefix: string;
+  /** The file of a further exercise. */
+  readonly extraExercise?: string | undefined;
+}
+
+/** By default, the host is the dashboard's server. */
+export let host: Host = {
+  fetch: (url, init) => fetch(url, init),
+  openSocket: (url, protocols) => new WebSocket(url, protocols),
+  nowMs: () => Date.now(),
+  urlOfFile: (path) => path,
+  get storage() {
+    return globalThis.localStorage;
+  },
+  window: globalThis.window,
+  linkPrefix: '',
+};
+
+/** Replaces the host. Call it before main.ts is loaded. */
+export function setHost(other: Host): void {
+  host = other;
+}

@@ -1,0 +1,50 @@
+import { humanDuration } from '@wherry/basics/duration';
+import { useStore } from '@wherry/dashboard/page/state/store.ts';
+import { showToast } from '@wherry/dashboard/page/state/toasts.ts';
+import { Menu, type MenuItem } from '@wherry/dashboard/page/ui/menu.ts';
+import { html } from 'htm/preact';
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { parts } from '../src/worker/messages.ts';
+import { aheadMs, cluster, phase, warn } from './cluster.ts';
+import { confirmReset } from './dialogs.ts';
+import { chooseFiles } from './files.ts';
+
+const clockSteps = { '1 minute': 60_000, '6 minutes': 360_000, '1 hour': 3_600_000 };
+
+/** The bar with the menus that stop parts of the cluster, move its clock and reset it. */
+export function Controls({ onAbout }: { readonly onAbout: () => void }): VNode {
+  const [stopped, setStopped] = useState<readonly string[]>([]);
+  const [activity, setActivity] = useState<string>();
+  const ahead = useStore(aheadMs);
+  const disabledReason = useStore(phase) === 'running' ? activity : 'The cluster does not run';
+  const item = (label: string, doing: string, action: () => Promise<void>): MenuItem => ({
+    label,
+    disabledReason,
+    onSelect() {
+      setActivity(doing);
+      action().catch((error: Error) => warn(`"${label}" has failed: ${error.message}`)).finally(() => setActivity(undefined));
+    },
+  });
+  const switches = parts.map((part) => {
+    const [starts, isNode] = [stopped.includes(part), part.startsWith('node')];
+    return item(`${starts ? 'Start' : 'Stop'} ${isNode ? '' : 'the '}${part}`, 'One moment', async () => {
+      await cluster.setRunning(part, starts);
+      setStopped(starts ? stopped.filter((one) => one !== part) : [...stopped, part]);
+      if (isNode && !starts) showToast('The cluster notices after 40 s, and replaces the pods 5 minutes later. The clock can skip this.');
+    });
+  });
+  const steps = Object.entries(clockSteps).map(([name, ms]) => item(`Skip ${name}`, 'The clock is moving', () => cluster.advanceClock(ms)));
+  const more: MenuItem[] = [
+    { label: 'Add files', onSelect: chooseFiles, disabledReason },
+    { label: 'About this page', onSelect: onAbout },
+    { label: 'Reset the cluster', onSelect: () => void confirmReset(), isDangerous: true },
+  ];
+  return html`<header class="tab-bar">
+    <p class="tab-title"><b>Playground</b> <span class="muted">A real control plane with simulated nodes</span></p>
+    <p class="tone-warning" role="status">${activity ?? (stopped.length > 0 && `Stopped: ${stopped.join(', ')}`)}</p>
+    <${Menu} label="Stop or start" items=${switches} />
+    <${Menu} label=${ahead > 0 ? `Clock +${humanDuration(ahead)}` : 'Clock'} items=${steps} />
+    <${Menu} label="More" items=${more} />
+  </header>`;
+}

@@ -1,0 +1,85 @@
+import type { Host } from '@wherry/dashboard/page/client/host.ts';
+import { restoreTheme } from '@wherry/dashboard/page/ui/theme.ts';
+import { aheadMs, cluster, dataName } from './cluster.ts';
+
+export const sharedExerciseKey = 'shared-exercise';
+
+/** The values that the browser has refused to keep. */
+const unsaved = new Map<string, string | null>();
+
+export const dashboardHost: Host = {
+  async fetch(url, { method = 'GET', headers, body, signal }) {
+    const sent = [method, pathOf(url), headers as Record<string, string>, body as string | undefined] as const;
+    const { status, contentType, text } = await cluster.request(...sent);
+    signal?.throwIfAborted();
+    return new Response(text || null, { status, headers: { 'content-type': contentType } });
+  },
+  openSocket: (url, [protocol]) => new WorkerSocket(pathOf(url), protocol!) as unknown as WebSocket,
+  nowMs: () => Date.now() + aheadMs.get(),
+  urlOfFile: (path) => (path.startsWith('/sources/') ? `.${path}.txt` : `.${path}`),
+  storage: { getItem, setItem, removeItem: (key) => setItem(key, null) },
+  window,
+  linkPrefix: `${location.pathname}#`,
+  get extraExercise() {
+    return getItem(sharedExerciseKey) ?? undefined;
+  },
+};
+
+const pathOf = (url: string): string => url.slice('/cluster'.length);
+
+function getItem(key: string): string | null {
+  try {
+    return unsaved.has(key) ? unsaved.get(key)! : localStorage.getItem(dataName + key);
+  } catch {
+    // The worker reports that storage is forbidden.
+    return null;
+  }
+}
+
+function setItem(key: string, value: string | null): void {
+  try {
+    if (value === null) localStorage.removeItem(dataName + key);
+    else localStorage.setItem(dataName + key, value);
+    unsaved.delete(key);
+  } catch {
+    unsaved.set(key, value);
+  }
+  // The dashboard's button for the colours also applies outside its frame.
+  restoreTheme();
+}
+
+/** The part of a WebSocket that the dashboard uses. */
+class WorkerSocket extends EventTarget {
+  static #count = 0;
+  readonly #id = WorkerSocket.#count++;
+  readyState: number = WebSocket.CONNECTING;
+  bufferedAmount = 0;
+
+  constructor(path: string, protocol: string) {
+    super();
+    this.#receive(path, protocol).then(
+      () => this.close(),
+      (error: Error) => this.close(1011, error.message),
+    );
+  }
+
+  send(data: Uint8Array): void {
+    void cluster.writeSocket(this.#id, data);
+  }
+
+  close(code = 1000, reason = ''): void {
+    if (this.readyState === WebSocket.CLOSED) return;
+    this.readyState = WebSocket.CLOSED;
+    void cluster.closeSocket(this.#id);
+    this.dispatchEvent(new CloseEvent('close', { code, reason }));
+  }
+
+  async #receive(path: string, protocol: string): Promise<void> {
+    await cluster.openSocket(this.#id, path, protocol);
+    if (this.readyState === WebSocket.CLOSED) return;
+    this.readyState = WebSocket.OPEN;
+    this.dispatchEvent(new Event('open'));
+    for (let data; (data = await cluster.readSocket(this.#id)) !== undefined; )
+      this.dispatchEvent(new MessageEvent('message', { data }));
+  }
+}

@@ -1,0 +1,32 @@
+import { showToast } from '@wherry/dashboard/page/state/toasts.ts';
+import { cluster, warn } from './cluster.ts';
+
+const maxFileBytes = 4 << 20;
+
+/** Copies the files that the user drops on a window into the home folder of the terminal. */
+export function acceptDrops(target: Window): void {
+  const hasFiles = (event: DragEvent) => !event.defaultPrevented && event.dataTransfer?.types.includes('Files');
+  target.addEventListener('dragover', (event) => hasFiles(event) && event.preventDefault());
+  target.addEventListener('drop', (event) => {
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    void addFiles([...event.dataTransfer!.files]);
+  });
+}
+
+export function chooseFiles(): void {
+  const input = Object.assign(document.createElement('input'), { type: 'file', multiple: true });
+  input.addEventListener('change', () => void addFiles([...input.files!]));
+  input.click();
+}
+
+async function addFiles(files: readonly File[]): Promise<void> {
+  for (const file of files)
+    try {
+      if (file.size > maxFileBytes) throw new Error(`it is larger than ${maxFileBytes >> 20} MiB`);
+      await cluster.addFile(file.name, await file.bytes());
+      showToast(`The terminal has the file ~/${file.name}`);
+    } catch (error) {
+      warn(`${file.name} was not added: ${(error as Error).message}`);
+    }
+}

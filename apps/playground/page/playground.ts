@@ -1,0 +1,86 @@
+import { setHost } from '@wherry/dashboard/page/client/host.ts';
+import { createStore, useStore } from '@wherry/dashboard/page/state/store.ts';
+import { restoreTheme } from '@wherry/dashboard/page/ui/theme.ts';
+import { Toasts } from '@wherry/dashboard/page/ui/toast.ts';
+import { html, render } from 'htm/preact';
+import type { VNode } from 'preact';
+import { notices, phase, startCluster } from './cluster.ts';
+import { Controls } from './controls.ts';
+import { dashboardHost } from './dashboard-host.ts';
+import { confirmReset, openDialog, welcome } from './dialogs.ts';
+import { acceptDrops } from './files.ts';
+import { isLink } from './link.ts';
+import { focusTerminal, print, TerminalPane, terminalSize } from './terminal-pane.ts';
+
+/** The dashboard would replace the address, so it waits until the user has decided about a link. */
+const isLinkOpen = createStore(isLink(location.hash));
+const waitingTexts = {
+  starting: 'The cluster is starting.',
+  resetting: 'The cluster is being deleted. If this takes long, close other tabs of this page.',
+  moved: 'The cluster has moved to another tab, with all its data.',
+};
+
+startCluster({
+  print,
+  edit: async (name, text) => (await import('./editor-dialog.ts')).edit(name, text),
+  share: async (text) => (await import('./link-dialog.ts')).share(text),
+});
+setHost(dashboardHost);
+Object.assign(window, { dashboardHost });
+restoreTheme();
+acceptDrops(window);
+addEventListener('hashchange', () => isLink(location.hash) && location.reload());
+render(html`<${Playground} />`, document.getElementById('page')!);
+void begin();
+
+async function begin(): Promise<void> {
+  if (location.hash.startsWith('#/')) return focusTerminal();
+  const view = isLinkOpen.get() ? await (await import('./link-dialog.ts')).followLink(location.hash) : undefined;
+  history.replaceState(null, '', `#${view ?? '/picture'}`);
+  isLinkOpen.set(false);
+  if (view === undefined) await offerWays();
+  else focusTerminal();
+}
+
+async function offerWays(): Promise<void> {
+  const view = await welcome();
+  if (view === undefined) return;
+  location.hash = view;
+  terminalSize.set(view === '/tour' ? 'hidden' : 'normal');
+  if (view === '/picture') focusTerminal();
+  else document.querySelector('iframe')?.contentDocument?.getElementById('content')?.focus({ preventScroll: true });
+}
+
+function Playground(): VNode {
+  const [current, messages, size, waits] = [useStore(phase), useStore(notices), useStore(terminalSize), useStore(isLinkOpen)];
+  const onLoad = (event: Event): void => acceptDrops((event.target as HTMLIFrameElement).contentWindow!);
+  return html`<div class="tab">
+    <${Controls} onAbout=${offerWays} />
+    <div role="alert">${messages.map(
+      (message) => html`<div class="notice notice-warning" key=${message}><p>${message}</p>
+        <button class="button" onClick=${() => notices.set(messages.filter((one) => one !== message))}>Close</button></div>`,
+    )}</div>
+    ${
+      current === 'running'
+        ? html`<main class=${`tab-panes terminal-${size}`}>
+            <div class="tab-dashboard">${!waits && html`<iframe title="Dashboard" src="dashboard.html" onLoad=${onLoad}></iframe>`}</div>
+            <${TerminalPane} />
+          </main>`
+        : html`<${NotRunning} reason=${current} />`
+    }
+    ${useStore(openDialog)}
+    <${Toasts} />
+  </div>`;
+}
+
+function NotRunning({ reason }: { readonly reason: keyof typeof waitingTexts | Error }): VNode {
+  const reload = (label: string) => html`<button class="button button-primary" onClick=${() => location.reload()}>${label}</button>`;
+  if (typeof reason === 'string')
+    return html`<main class="tab-message"><p role="status">${waitingTexts[reason]}</p>${reason === 'moved' && reload('Use it here')}</main>`;
+  // The remedies in the store's messages are for hosts.
+  return html`<main class="tab-message">
+    <p role="alert">The cluster cannot start. It needs a browser from 2025 or later. If its saved data is damaged, reset it.</p>
+    <p class="muted">${reason.message.split('. ')[0]}</p>
+    <p>${reload('Try again')} <button class="button" onClick=${confirmReset}>Reset the cluster</button></p>
+  </main>`;
+}

@@ -1,0 +1,18 @@
+export const env: Record<string, string> = {};
+export const argv: string[] = [];
+export const [platform, arch, version] = ['browser', 'js', ''];
+export const versions = { node: version, v8: version };
+
+export const cwd = (): string => '/root';
+export const uptime = (): number => performance.now() / 1000;
+export const emitWarning = (message: string): void => console.warn(message);
+/** A browser does not reveal CPU time, so the limits for it count all time. */
+export const threadCpuUsage = (): NodeJS.CpuUsage => ({ user: performance.now() * 1000, system: 0 });
+
+export function nextTick(callback: (...args: unknown[]) => void, ...args: unknown[]): void {
+  queueMicrotask(() => callback(...args));
+}
+
+export function hrtime([seconds, nanoseconds] = [0, 0]): number[] {
+  return [0, (uptime() - seconds) * 1e9 - nanoseconds];
+}

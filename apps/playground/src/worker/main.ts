@@ -1,0 +1,41 @@
+import '../node/globals.ts';
+import { basename } from 'node:path';
+import type { Cluster } from '@wherry/standalone/for-playground';
+import { expose } from 'comlink';
+import type { WorkerApi } from './messages.ts';
+import { writeFileSync } from '../node/fs.ts';
+import { DashboardRelay } from './dashboard-relay.ts';
+import { startTabCluster } from './tab-cluster.ts';
+import { Terminal } from './terminal/terminal.ts';
+
+let cluster: Cluster;
+let relay: DashboardRelay;
+let terminal: Terminal;
+
+// The page shows the errors of its worker, but would not learn of these.
+Object.assign(globalThis, {
+  onunhandledrejection({ reason }: { reason: unknown }) {
+    throw reason;
+  },
+});
+
+expose({
+  async start(database, page) {
+    cluster = await startTabCluster(database, page);
+    relay = new DashboardRelay(cluster.config);
+    terminal = new Terminal(cluster.clock, page);
+  },
+  async setRunning(part, isRunning) {
+    const verb = isRunning ? 'start' : 'stop';
+    await (part === 'scheduler' || part === 'controllers' ? cluster.components[verb](part) : cluster.nodes[verb](part));
+  },
+  advanceClock: (durationMs) => cluster.clock.advance(durationMs),
+  type: (keys) => terminal.type(keys),
+  resize: (columns, rows) => terminal.resize(columns, rows),
+  addFile: (name, content) => writeFileSync(basename(name), content),
+  request: (...args) => relay.request(...args),
+  openSocket: (...args) => relay.open(...args),
+  readSocket: (id) => relay.read(id),
+  writeSocket: (id, data) => relay.write(id, data),
+  closeSocket: (id) => relay.close(id),
+} satisfies WorkerApi);

@@ -1,0 +1,44 @@
+/** The functions of the worker that the page calls. */
+export interface WorkerApi {
+  /** Starts the cluster and the shell. @param database the name under which the browser keeps the data */
+  start(database: string, page: PageApi): Promise<void>;
+  /** Stops or starts one of `parts`. */
+  setRunning(part: string, isRunning: boolean): Promise<void>;
+  advanceClock(durationMs: number): Promise<void>;
+
+  type(keys: string): Promise<void>;
+  resize(columns: number, rows: number): void;
+  /** Writes a file into the home folder. */
+  addFile(name: string, content: Uint8Array): void;
+
+  request(method: string, path: string, headers: Record<string, string>, body?: string): Promise<PlainResponse>;
+  /** Opens a WebSocket of the dashboard. The page chooses its number. */
+  openSocket(id: number, path: string, protocol: string): Promise<void>;
+  /** Returns the next message, or undefined at the end. */
+  readSocket(id: number): Promise<string | ArrayBuffer | undefined>;
+  writeSocket(id: number, data: Uint8Array): void;
+  closeSocket(id: number): void;
+}
+
+/** The functions of the page that the worker calls. */
+export interface PageApi {
+  /** Resolves when the terminal has shown the output. */
+  print(bytes: Uint8Array): Promise<void>;
+  /** Opens an editor. @returns the saved text, or undefined if the user cancels */
+  edit(name: string, text: string): Promise<string | undefined>;
+  /** Shows a link that carries the text. */
+  share(text: string): Promise<void>;
+  /** Reports the time by which the cluster's clock is ahead. */
+  setClock(aheadMs: number): void;
+  warn(message: string): void;
+  /** Reports that another tab has taken the cluster over. */
+  moved(): void;
+}
+
+export interface PlainResponse {
+  readonly status: number;
+  readonly contentType: string;
+  readonly text: string;
+}
+
+export const parts: readonly string[] = ['node-0', 'node-1', 'node-2', 'scheduler', 'controllers'];

@@ -1,0 +1,56 @@
+import { dirname } from 'node:path';
+import { kubeconfigOf, laptopCapacity, startClusterWith, type Cluster } from '@wherry/standalone/for-playground';
+import { stringify } from 'yaml';
+import type { PageApi } from './messages.ts';
+import { existsSync, mkdirSync, writeFileSync } from '../node/fs.ts';
+import { deployFile } from '../node/small-modules.ts';
+import { maxStoreBytes, TabLimits } from './tab-limits.ts';
+import { openSavedCluster } from './saved-cluster.ts';
+
+/** The text of deploy/simulated-images.yaml, which the build inserts. */
+declare const simulatedImages: string;
+
+/** Connections do not leave the worker, so they have no TLS, and the token is no secret. */
+const token = 'playground';
+const noKeys = { cert: '', key: '' };
+const credentials = {
+  clientCa: noKeys,
+  servingCa: 'A cluster in a browser has no certificates.\n',
+  serving: noKeys,
+  frontProxy: { ca: '', client: noKeys },
+  serviceAccountKey: undefined,
+};
+
+/** Starts the cluster of `wherry play`, with the data of the last visit. */
+export async function startTabCluster(database: string, page: PageApi): Promise<Cluster> {
+  const { clock, dataDirectory, started } = await openSavedCluster(database, page);
+  ensureFile(deployFile('simulated-images.yaml'), simulatedImages);
+  const limits = new TabLimits((message) => page.warn(message));
+  const cluster = await startClusterWith(
+    {
+      realistic: true,
+      programs: true,
+      port: 6443,
+      store: { path: '/var/lib/wherry' },
+      nodes: { count: 3, capacity: laptopCapacity },
+      apiserver: {
+        faults: limits,
+        compactionRetentionBytes: maxStoreBytes / 8,
+        clientCa: undefined,
+        authentication: { requestHeader: undefined, tokenFile: `${token},kubernetes-admin,admin,system:masters` },
+      },
+    },
+    { clock, credentials, storeOptions: { dataDirectory, limits: { quotaBytes: maxStoreBytes } } },
+  );
+  limits.client = cluster.client;
+  ensureFile('/root/.kube/config', stringify(kubeconfigOf({ servers: [cluster.url], token })));
+  ensureFile('/etc/hosts', '127.0.0.1 localhost\n');
+  mkdirSync('/tmp');
+  started();
+  return cluster;
+}
+
+function ensureFile(path: string, text: string): void {
+  mkdirSync(dirname(path));
+  if (!existsSync(path)) writeFileSync(path, text);
+}

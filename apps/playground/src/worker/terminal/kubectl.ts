@@ -1,0 +1,44 @@
+import { Readable, Writable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import { runProgram } from '@wherry/command-line/program';
+import { fromBytes, type Program } from '@wherry/shell';
+import { apiCommands } from '@wherry/wherry/api-commands';
+
+/** Returns Wherry's command line as a program of the shell. */
+export function createKubectl(size: { columns: number; rows: number }, now: () => Date): Program {
+  return async (process) => {
+    const [input, interrupted] = [process.file(0), new AbortController()];
+    const stop = (): void => interrupted.abort();
+    const stdin = new Readable({
+      read() {
+        // The read fails only when the process has ended.
+        process.stdin.read(process.signal).then((bytes) => this.push(bytes ?? null, 'latin1'), stop);
+      },
+    });
+    const setRawMode = (isRaw: boolean): void => {
+      if (process.signal.aborted) return;
+      input.isRaw = isRaw;
+      process.signal.addEventListener('abort', () => (input.isRaw = false));
+    };
+    const stdout = outputOf((bytes) => process.print(bytes), stop);
+    const stderr = outputOf(async (bytes) => interrupted.signal.aborted || process.printError(bytes), stop);
+    const code = await runProgram(process.args.map(fromBytes), apiCommands, {
+      stdin: Object.assign(stdin, { isTTY: input.isTerminal === true, setRawMode }),
+      stdout: Object.assign(stdout, process.file(1).isTerminal ? { isTTY: true, ...size } : {}),
+      stderr,
+      env: Object.fromEntries(Array.from(process.env, ([name, value]) => [name, fromBytes(value)])),
+      cwd: fromBytes(process.cwd),
+      signal: AbortSignal.any([process.signal, interrupted.signal]),
+      now,
+    });
+    await Promise.all([finished(stdout.end()), finished(stderr.end())]);
+    return code;
+  };
+}
+
+/** @param onBroken is called if the reader has gone, as `head` does */
+function outputOf(print: (bytes: string) => Promise<unknown>, onBroken: () => void): Writable {
+  return new Writable({
+    write: (chunk: Buffer, _encoding, done) => void print(chunk.toString('latin1')).catch(onBroken).then(() => done()),
+  });
+}

@@ -1,0 +1,46 @@
+import { basename } from 'node:path';
+import { readTextFile } from '@wherry/basics';
+import { fileErrorReason } from '@wherry/command-line';
+import { fromBytes, resolvePath, toBytes, type Program } from '@wherry/shell';
+import type { PageApi } from '../messages.ts';
+import { existsSync, writeFileSync } from '../../node/fs.ts';
+
+const help = `kubectl ...     Also called wherry or k
+kubectl why     Finds the cause of a problem
+kubectl trace   Shows who did what to an object
+edit FILE       Opens an editor, as do vi and nano
+share FILE      Makes a link with its manifests
+
+Tab completes. The arrows recall earlier lines.
+Ctrl-C stops a command. Shift-Esc leaves the terminal.
+Files that you drop on the page arrive in ~.
+
+curl reaches NodePorts on localhost, and the ports of
+"kubectl port-forward ... &" and "kubectl proxy &".
+`;
+
+/** Returns the programs that belong to the page. */
+export function createPagePrograms(page: PageApi): Record<string, Program> {
+  const edit = forOneFile(async (path) => {
+    const text = await page.edit(basename(path), existsSync(path) ? await readTextFile(path) : '');
+    if (text !== undefined) writeFileSync(path, text);
+  });
+  return {
+    ...{ edit, vi: edit, vim: edit, nano: edit },
+    share: forOneFile(async (path) => page.share(await readTextFile(path))),
+    help: (process) => process.print(help).then(() => 0),
+  };
+}
+
+function forOneFile(run: (path: string) => Promise<void>): Program {
+  return async (process) => {
+    try {
+      if (process.args.length !== 1) throw new Error('give the name of one file');
+      await run(fromBytes(resolvePath(process.cwd, process.args[0]!)));
+      return 0;
+    } catch (error) {
+      await process.printError(toBytes(`error: ${fileErrorReason(error)}\n`));
+      return 1;
+    }
+  };
+}

@@ -1,0 +1,19 @@
+import type { CommandEntry } from '@wherry/command-line';
+import { kubectlCommands } from '@wherry/kubectl';
+import { withHistory } from './commands/history/with-history.ts';
+
+export const explainCommands: readonly CommandEntry[] = [
+  {
+    name: 'why',
+    summary: 'Find the root cause of a problem, and show a command that would repair it',
+    load: async () => (await import('./commands/explain/why-command.ts')).whyCommand,
+  },
+  {
+    name: 'trace',
+    summary: 'Show who created or changed an object, which components reacted, and how long each step took',
+    load: async () => (await import('./commands/explain/trace-command.ts')).traceCommand,
+  },
+].map((entry) => ({ ...entry, group: 'Cluster Commands' }));
+
+/** The commands that need only an apiserver, and no host. */
+export const apiCommands: readonly CommandEntry[] = [...withHistory(kubectlCommands), ...explainCommands];

@@ -158,7 +158,7 @@ export const clusterCommands: readonly CommandEntry[] = [
   },
   {
     name: 'restart',
-    summary: 'Restart the daemons of this host, for example after an upgrade',
+    summary: 'Restart the daemons of this host',
     load: async () => (await import('./commands/operate/restart-command.ts')).restartCommand,
   },
 ].map((entry) => ({ ...entry, group: 'Cluster Commands' }));

@@ -40,7 +40,7 @@ const flags = {
     10_000,
   ),
   nodes: int('The number of simulated nodes', 1),
-  realistic: bool('Simulate storage, load balancers and probes, as "wherry play" does'),
+  realistic: bool('Simulate storage, load balancers and probes'),
   controllers: list('The built-in controllers to run, such as "*,-job-controller". By default all run.'),
   json: bool('Print the report as JSON'),
   junit: string('A file to which the report is written as JUnit XML'),

@@ -15,14 +15,13 @@ import { homeFlag } from '../flags.ts';
 
 export const restartCommand: CommandSpec = defineCommand({
   name: 'restart',
-  summary: 'Restart the daemons of this host, for example after an upgrade',
+  summary: 'Restart the daemons of this host',
   usage: '[NAME...] [flags]',
   description: `Restart all daemons of this host, or those that are named, one at a time. Each daemon must be healthy before the next
 one is restarted. Nothing is restarted if the flags or files of a running daemon would not let it start again.
 
 The daemons are started from the same installation as this command. After installing a new version of Wherry, run
-"wherry restart" to complete the upgrade; in a cluster with several control planes, on one host at a time. Pods keep
-running.
+"wherry upgrade" instead, which also updates permissions and add-ons. Pods keep running.
 
 Without names, the command first does what "wherry maintain" does at a boot: it renews certificates and follows a new
 address.`,

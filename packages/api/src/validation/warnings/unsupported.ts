@@ -182,7 +182,7 @@ const podFields: readonly Unsupported<PodTemplateSpec>[] = [
     metadataKey(
       'annotations',
       `kubernetes.io/${direction}-bandwidth`,
-      'Wherry limits the bandwidth of pods only with a network add-on that has the CNI plugin bandwidth',
+      'Wherry limits the bandwidth of pods only on nodes that run the CNI plugin bandwidth',
     ),
   ),
 ];

@@ -21,6 +21,7 @@ const ladder = {
   cri: ['grpc'],
   'kubelet-plugins': ['grpc'],
   cni: [],
+  shell: [],
   bundle: ['pki'],
 };
 const others = (allowed) => `^packages/(?!(basics|build-info|${allowed.join('|')})/)`;

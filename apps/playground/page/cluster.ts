@@ -15,10 +15,12 @@ export const notices = createStore<readonly string[]>([]);
 
 const maxNotices = 3;
 /** Only a worker from a blob inherits the page's content security policy. */
-const loader = new Blob([`import ${JSON.stringify(new URL(workerFile, import.meta.url))}`], { type: 'text/javascript' });
+const loader = new Blob([`import ${JSON.stringify(new URL(workerFile, import.meta.url))}`], {
+  type: 'text/javascript',
+});
 const worker = new Worker(URL.createObjectURL(loader), { type: 'module' });
-worker.addEventListener('error', ({ message = 'Its program could not be loaded.' }) => {
-  if (phase.get() === 'starting') end(new Error(message));
+worker.addEventListener('error', ({ message }) => {
+  if (phase.get() === 'starting') end(new Error(message || 'Its program could not be loaded'));
   else warn(`The cluster had an internal error. If it no longer works, reload the page. ${message}`);
 });
 

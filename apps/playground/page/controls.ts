@@ -23,7 +23,9 @@ export function Controls({ onAbout }: { readonly onAbout: () => void }): VNode {
     disabledReason,
     onSelect() {
       setActivity(doing);
-      action().catch((error: Error) => warn(`"${label}" has failed: ${error.message}`)).finally(() => setActivity(undefined));
+      action()
+        .catch((error: Error) => warn(`"${label}" has failed: ${error.message}`))
+        .finally(() => setActivity(undefined));
     },
   });
   const switches = parts.map((part) => {
@@ -31,10 +33,13 @@ export function Controls({ onAbout }: { readonly onAbout: () => void }): VNode {
     return item(`${starts ? 'Start' : 'Stop'} ${isNode ? '' : 'the '}${part}`, 'One moment', async () => {
       await cluster.setRunning(part, starts);
       setStopped(starts ? stopped.filter((one) => one !== part) : [...stopped, part]);
-      if (isNode && !starts) showToast('The cluster notices after 40 s, and replaces the pods 5 minutes later. The clock can skip this.');
+      if (isNode && !starts)
+        showToast('The cluster notices after 40 s, and replaces the pods 5 minutes later. The clock can skip this.');
     });
   });
-  const steps = Object.entries(clockSteps).map(([name, ms]) => item(`Skip ${name}`, 'The clock is moving', () => cluster.advanceClock(ms)));
+  const steps = Object.entries(clockSteps).map(([name, ms]) =>
+    item(`Skip ${name}`, 'The clock is moving', () => cluster.advanceClock(ms)),
+  );
   const more: MenuItem[] = [
     { label: 'Add files', onSelect: chooseFiles, disabledReason },
     { label: 'About this page', onSelect: onAbout },

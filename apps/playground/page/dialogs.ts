@@ -17,7 +17,9 @@ let count = 0;
 /** Shows a dialog until it answers. @throws {Error} if another one is open */
 export async function ask<T>(create: (answer: (value?: T) => void) => VNode): Promise<T | undefined> {
   if (openDialog.get() !== undefined) throw new Error('another dialog is open');
-  const answer = await new Promise<T | undefined>((resolve) => openDialog.set(html`<div key=${count++}>${create(resolve)}</div>`));
+  const answer = await new Promise<T | undefined>((resolve) =>
+    openDialog.set(html`<div key=${count++}>${create(resolve)}</div>`),
+  );
   // Closing the dialog before its removal returns the focus.
   document.querySelector('dialog')?.close();
   openDialog.set(undefined);

@@ -74,7 +74,10 @@ function OfferDialog({ text, exercise, answer }: Offer & { answer: (agrees: bool
 function ShareDialog({ url, onClose }: { url: string; onClose: () => void }): VNode {
   const [label, setLabel] = useState('Copy');
   const copy = (): Promise<void> =>
-    Promise.try(() => navigator.clipboard.writeText(url)).then(() => setLabel('Copied'), () => setLabel('Please copy it by hand'));
+    Promise.try(() => navigator.clipboard.writeText(url)).then(
+      () => setLabel('Copied'),
+      () => setLabel('Please copy it by hand'),
+    );
   const actions = html`<button class="button" onClick=${onClose}>Close</button>
     <button class="button button-primary" onClick=${copy}>${label}</button>`;
   return html`<${Dialog} title="Your link" actions=${actions} onClose=${onClose}>

@@ -52,7 +52,12 @@ async function offerWays(): Promise<void> {
 }
 
 function Playground(): VNode {
-  const [current, messages, size, waits] = [useStore(phase), useStore(notices), useStore(terminalSize), useStore(isLinkOpen)];
+  const [current, messages, size, waits] = [
+    useStore(phase),
+    useStore(notices),
+    useStore(terminalSize),
+    useStore(isLinkOpen),
+  ];
   const onLoad = (event: Event): void => acceptDrops((event.target as HTMLIFrameElement).contentWindow!);
   return html`<div class="tab">
     <${Controls} onAbout=${offerWays} />
@@ -74,7 +79,8 @@ function Playground(): VNode {
 }
 
 function NotRunning({ reason }: { readonly reason: keyof typeof waitingTexts | Error }): VNode {
-  const reload = (label: string) => html`<button class="button button-primary" onClick=${() => location.reload()}>${label}</button>`;
+  const reload = (label: string) =>
+    html`<button class="button button-primary" onClick=${() => location.reload()}>${label}</button>`;
   if (typeof reason === 'string')
     return html`<main class="tab-message"><p role="status">${waitingTexts[reason]}</p>${reason === 'moved' && reload('Use it here')}</main>`;
   // The remedies in the store's messages are for hosts.

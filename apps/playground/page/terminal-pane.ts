@@ -29,7 +29,8 @@ export function TerminalPane(): VNode {
     terminal.onData((keys) => void cluster.type(keys));
     terminal.onResize(({ cols, rows }) => void cluster.resize(cols, rows));
     const leaveToBrowser = (event: KeyboardEvent): void => {
-      if (event.ctrlKey && (event.key === 'v' || (event.key === 'c' && terminal.hasSelection()))) event.stopPropagation();
+      if (event.ctrlKey && (event.key === 'v' || (event.key === 'c' && terminal.hasSelection())))
+        event.stopPropagation();
     };
     screen.current!.addEventListener('keydown', leaveToBrowser, { capture: true });
     // The next Ctrl-C interrupts again.

@@ -29,7 +29,10 @@ export class MemoryNetwork {
 }
 
 /** Returns the part of Node's ClientRequest that the apiserver uses: a stream for the body, and the event `response`. */
-export function openRequest(server: Pick<MemoryServer, 'connect'>, { method, path, headers, signal }: Partial<BackendRequest>): ClientRequest {
+export function openRequest(
+  server: Pick<MemoryServer, 'connect'>,
+  { method, path, headers, signal }: Partial<BackendRequest>,
+): ClientRequest {
   const sent = new PassThrough({ autoDestroy: false });
   const send = async (): Promise<void> => {
     const request = { method, path, headers, signal, body: await buffer(sent) } as TransportRequest;

@@ -7,7 +7,10 @@ export interface App {
   /** Has the events `request` and `upgrade`. */
   readonly server: EventEmitter;
   /** A hook returns a promise, or calls `next`. */
-  addHook(name: 'onRequest', hook: (request: AppRequest, reply: AppReply, next: () => void) => unknown): void;
+  addHook(
+    name: 'onRequest',
+    hook: (request: AppRequest, reply: AppReply, next: () => void) => Promise<void> | void,
+  ): void;
   /** A URL that ends with `*` is a prefix. */
   all(url: string, handler: AppHandler): void;
   setNotFoundHandler(handler: AppHandler): void;

@@ -56,7 +56,10 @@ export async function buildPlayground(): Promise<Map<string, string | Uint8Array
   return files
     .set('index.html', documentOf(find('playground'), find('style')))
     .set('dashboard.html', documentOf(find('dashboard'), find('style')))
-    .set('licenses.txt', `${await read('LICENSE')}\n${readLicenseNotices(checkoutRoot, [worker.metafile, page.metafile])}`);
+    .set(
+      'licenses.txt',
+      `${await read('LICENSE')}\n${readLicenseNotices(checkoutRoot, [worker.metafile, page.metafile])}`,
+    );
 }
 
 function documentOf(script: string, style: string): string {

@@ -41,7 +41,11 @@ export function readFileSync(path: string, encoding?: BufferEncoding): string | 
   });
 }
 
-export function writeFileSync(file: string | { path: string }, content: string | Uint8Array, { flag = 'w' } = {}): void {
+export function writeFileSync(
+  file: string | { path: string },
+  content: string | Uint8Array,
+  { flag = 'w' } = {},
+): void {
   at(typeof file === 'string' ? file : file.path, (name) => {
     if (flag === 'wx') files.create(name, { data: '', mode: 0o600 });
     files.openForWriting(name, false)(Buffer.from(content).toString('latin1'));

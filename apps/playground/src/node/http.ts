@@ -68,7 +68,9 @@ export async function connect({ hostname, port }: URL): Promise<Transport> {
 
 export function request(first: URL | RequestOptions, second?: object): Writable {
   const options: RequestOptions =
-    first instanceof URL ? { host: first.hostname, port: first.port, path: first.pathname + first.search, ...second } : first;
+    first instanceof URL
+      ? { host: first.hostname, port: first.port, path: first.pathname + first.search, ...second }
+      : first;
   const all = { method: 'GET', ...options, headers: toHeaders(Object.entries(options.headers ?? {})) };
   if (all.headers['upgrade'] === undefined) return openRequest({ connect: () => serverAt(all).memory.connect() }, all);
   const sent = new PassThrough({ autoDestroy: false });
@@ -103,5 +105,7 @@ function serverAt({ host = '', hostname = host, port }: Omit<RequestOptions, 'pa
 
 function toHeaders(pairs: readonly (readonly [string, unknown])[]): Record<string, string | string[]> {
   const kept = pairs.filter(([name, value]) => value !== undefined && name.toLowerCase() !== 'accept-encoding');
-  return Object.fromEntries(kept.map(([name, value]) => [name.toLowerCase(), Array.isArray(value) ? value : String(value)]));
+  return Object.fromEntries(
+    kept.map(([name, value]) => [name.toLowerCase(), Array.isArray(value) ? value : String(value)]),
+  );
 }

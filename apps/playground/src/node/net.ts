@@ -41,7 +41,8 @@ export class Server extends EventEmitter {
   }
 
   listen(first: number | { host?: string; port?: number }, ...rest: unknown[]): this {
-    const { host = '127.0.0.1', port = 0 } = typeof first === 'number' ? { port: first, host: rest[0] as string } : first;
+    const { host = '127.0.0.1', port = 0 } =
+      typeof first === 'number' ? { port: first, host: rest[0] as string } : first;
     if (typeof rest.at(-1) === 'function') this.once('listening', rest.at(-1) as () => void);
     const code = isLocal(host) ? findServer(host, port) && 'EADDRINUSE' : 'EADDRNOTAVAIL';
     const error = code && Object.assign(new Error(`listen ${code}: ${host}:${port} is in use or not local`), { code });

@@ -19,7 +19,9 @@ export const inspect = (value: unknown): string => JSON.stringify(value);
 export const types = { isUint8Array: (value: unknown): boolean => value instanceof Uint8Array };
 export function promisify(run: (...args: unknown[]) => void): (...args: unknown[]) => Promise<unknown> {
   return (...args) =>
-    new Promise((resolve, reject) => run(...args, (error?: Error, value?: unknown) => (error ? reject(error) : resolve(value))));
+    new Promise((resolve, reject) =>
+      run(...args, (error?: Error, value?: unknown) => (error ? reject(error) : resolve(value))),
+    );
 }
 
 // node:vm, for the one script of CEL. A worker cannot interrupt it, but the page can end the worker.

@@ -4,13 +4,14 @@ const immediates = new Set<{ run(): void }>();
 /** A message arrives in the next turn of the event loop. Browsers delay nested timers by 4 ms. */
 const turns = new MessageChannel();
 let isTurnRequested = false;
-turns.port1.onmessage = () => {
+turns.port1.start();
+turns.port1.addEventListener('message', () => {
   const [first] = immediates;
   if (first) immediates.delete(first);
   isTurnRequested = immediates.size > 0;
   if (isTurnRequested) turns.port2.postMessage(0);
   first?.run();
-};
+});
 
 export const globalTimers = {
   setTimeout: withTimerObject(globalThis.setTimeout),

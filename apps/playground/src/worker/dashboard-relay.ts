@@ -23,7 +23,11 @@ export class DashboardRelay {
     if (path === '/apiservers') return { status: 200, contentType: 'application/json', text: '{"count":1}' };
     const body = sent === undefined ? undefined : Buffer.from(sent);
     const response = await this.#client.forward({ method, path, headers, body, signal: AbortSignal.timeout(60_000) });
-    return { status: response.status, contentType: response.headers['content-type'] ?? '', text: await text(response.body) };
+    return {
+      status: response.status,
+      contentType: response.headers['content-type'] ?? '',
+      text: await text(response.body),
+    };
   }
 
   async open(id: number, path: string, protocol: string): Promise<void> {
@@ -55,7 +59,13 @@ export class DashboardRelay {
 
   async *#stream(requested: string, accept: string, signal: AbortSignal): AsyncGenerator<string | Buffer, void> {
     const path = requested.replace(/^\/apiservers\/0/, '');
-    const { status, body } = await this.#client.forward({ method: 'GET', path, headers: { accept }, body: undefined, signal });
+    const { status, body } = await this.#client.forward({
+      method: 'GET',
+      path,
+      headers: { accept },
+      body: undefined,
+      signal,
+    });
     yield JSON.stringify({ status });
     yield* body;
   }

@@ -25,7 +25,10 @@ export class Database {
   /** Returns all records. If the browser keeps none, the cluster runs without. */
   async open(name: string): Promise<Map<string, unknown>> {
     const records = new Map<string, unknown>();
-    const timer = setTimeout(() => this.#page.warn('The saved cluster is not available yet. Close other tabs of this page.'), openTimeoutMs);
+    const timer = setTimeout(
+      () => this.#page.warn('The saved cluster is not available yet. Close other tabs of this page.'),
+      openTimeoutMs,
+    );
     try {
       const connection = await openDB(name, version, {
         upgrade: (created) => created.createObjectStore(table),
@@ -61,7 +64,9 @@ export class Database {
     const { store, done } = this.#connection.transaction(table, 'readwrite');
     const change = async (): Promise<unknown> => {
       if ((await store.get('owner')) !== this.#owner) return new Promise(() => this.#page.moved());
-      return Promise.all(records.map(([key, value]) => (value === undefined ? store.delete(key) : store.put(value, key))));
+      return Promise.all(
+        records.map(([key, value]) => (value === undefined ? store.delete(key) : store.put(value, key))),
+      );
     };
     await Promise.all([done, change()]);
   }

@@ -26,13 +26,20 @@ export async function openSavedCluster(name: string, page: PageApi): Promise<Sav
     if (clock.aheadMs !== shownMs) page.setClock((shownMs = clock.aheadMs));
     if (phase === 'loading') return;
     // Without a copy, the browser would save the whole buffer of which the value is a part.
-    const changes = operations.map((one) => [prefix + one.key, one.type === 'put' ? new Uint8Array(one.value) : undefined] as const);
+    const changes = operations.map(
+      (one) => [prefix + one.key, one.type === 'put' ? new Uint8Array(one.value) : undefined] as const,
+    );
     const written = database.write([...changes, ['aheadMs', clock.aheadMs]]);
     await Promise.all([nextTurn(), phase === 'running' && written]);
   };
-  const dataDirectory = new MemoryDataDirectory({ beforeLogBatch: saveBelow('log/'), beforeStateBatch: saveBelow('state/') });
+  const dataDirectory = new MemoryDataDirectory({
+    beforeLogBatch: saveBelow('log/'),
+    beforeStateBatch: saveBelow('state/'),
+  });
   for (const disk of ['log', 'state'] as const) {
-    const puts = below<Uint8Array>(`${disk}/`).map(([key, bytes]) => ({ type: 'put', key, value: Buffer.from(bytes) }) as const);
+    const puts = below<Uint8Array>(`${disk}/`).map(
+      ([key, bytes]) => ({ type: 'put', key, value: Buffer.from(bytes) }) as const,
+    );
     await dataDirectory[disk].batch(puts, { sync: true });
   }
   for (const [path, entry] of below<Entry>('file/')) lastingFiles.set(path, entry);

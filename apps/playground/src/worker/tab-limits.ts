@@ -25,11 +25,17 @@ export class TabLimits implements FaultInjector {
     if (info.group === 'certificates.k8s.io') throw forbidden(info, '', 'a cluster in a browser has no certificates');
     if (info.group !== '') return;
     if (info.subresource === 'token')
-      throw forbidden(info, info.name, `a cluster in a browser issues no tokens. Use --as=system:serviceaccount:${info.namespace}:${info.name}`);
+      throw forbidden(
+        info,
+        info.name,
+        `a cluster in a browser issues no tokens. Use --as=system:serviceaccount:${info.namespace}:${info.name}`,
+      );
     if (info.resource !== 'pods' || info.subresource !== '') return;
     if (this.#pods >= maxPods) await (this.#counted ??= this.#count().finally(() => (this.#counted = undefined)));
     if (this.#pods++ < maxPods) return void this.#creating.add(info);
-    this.#warn(`A cluster in a browser has at most ${maxPods} pods. Scale down or delete a workload, or reset the cluster.`);
+    this.#warn(
+      `A cluster in a browser has at most ${maxPods} pods. Scale down or delete a workload, or reset the cluster.`,
+    );
     throw forbidden(info, '', `a cluster in a browser has at most ${maxPods} pods`);
   }
 

@@ -28,7 +28,11 @@ export function prepareControllers(
   const defaults = Object.fromEntries(Object.entries(flags).map(([name, { default: value }]) => [name, value]));
   const settings = { ...defaults, ...overrides } as Options;
   const { servingCa: rootCa, clientCa, serviceAccountKey: key } = credentials;
-  const files = { rootCa, signingCa: clientCa.key ? clientCa : undefined, tokenKey: key ? createPrivateKey(key) : undefined };
+  const files = {
+    rootCa,
+    signingCa: clientCa.key ? clientCa : undefined,
+    tokenKey: key ? createPrivateKey(key) : undefined,
+  };
   const enabledControllers = selectControllers(createControllers(settings, files), names);
   return ({ startingComponents, ...context }, signal) => {
     startingComponents.add('controllers');

@@ -141,7 +141,9 @@ export async function startClusterWith(options: ClusterOptions, parts: ClusterPa
   // Scheduler and controllers start last, because their initial lists would delay the first requests.
   const contextOf = (index: 1 | 2) => ({ client: componentClients[index], log, clock, startingComponents });
   if (scheduler)
-    await components.runRestartable('scheduler', () => prepareScheduler(scheduler === true ? {} : scheduler, contextOf(1)));
+    await components.runRestartable('scheduler', () =>
+      prepareScheduler(scheduler === true ? {} : scheduler, contextOf(1)),
+    );
   if (controllers)
     await components.runRestartable('controllers', async () => createControllers(options, credentials, contextOf(2)));
   if (autoscalerClient !== undefined)
@@ -217,7 +219,11 @@ function connectClock(clock: SimulatedClock, context: ClockContext): void {
 }
 
 /** Opens the store, in memory or in a directory. Its leases use the cluster's clock. */
-function openStorage(store: 'memory' | { readonly path: string }, clock: SimulatedClock, given: OpenStoreOptions | undefined): Promise<Storage> {
+function openStorage(
+  store: 'memory' | { readonly path: string },
+  clock: SimulatedClock,
+  given: OpenStoreOptions | undefined,
+): Promise<Storage> {
   const storeClock = {
     nowMs: () => clock.monotonicMs(),
     after: (delayMs: number, callback: () => void) => clock.afterInBackground(delayMs, callback),

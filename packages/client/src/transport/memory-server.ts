@@ -153,7 +153,10 @@ class MemoryResponse extends Writable {
 }
 
 /** Returns a request as a server of Node receives it. */
-export function createIncoming({ method, path, headers: given, body }: TransportRequest, socket: object): IncomingMessage {
+export function createIncoming(
+  { method, path, headers: given, body }: TransportRequest,
+  socket: object,
+): IncomingMessage {
   const headers = body === undefined ? given : { ...given, 'content-length': String(body.length) };
   const rawHeaders = Object.entries(headers).flatMap(([name, values]) => [values].flat().flatMap((one) => [name, one]));
   const stream = new Readable();

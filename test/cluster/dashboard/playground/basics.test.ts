@@ -11,7 +11,9 @@ test('Kubernetes Basics works in the terminal, with a reload in between', async 
   await run(`kubectl create deployment ${name} --image=${image}:v1 && kubectl rollout status deployment/${name}`);
   await run('kubectl proxy &');
   await sees('curl http://localhost:8001/version', 'gitVersion');
-  await run(`export POD_NAME=$(kubectl get pods -o go-template --template '{{range .items}}{{.metadata.name}}{{"\\n"}}{{end}}')`);
+  await run(
+    `export POD_NAME=$(kubectl get pods -o go-template --template '{{range .items}}{{.metadata.name}}{{"\\n"}}{{end}}')`,
+  );
   expect(await run('curl http://localhost:8001/api/v1/namespaces/default/pods/$POD_NAME:8080/proxy/')).toContain('v=1');
 
   expect(await run('kubectl describe pods')).toContain('Successfully assigned');

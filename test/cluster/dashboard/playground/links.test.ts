@@ -77,5 +77,9 @@ webhooks:
 - { name: a.other.invalid, clientConfig: { url: "${other}" }, sideEffects: None, admissionReviewVersions: [v1],
     rules: [{ apiGroups: [''], apiVersions: [v1], operations: [CREATE], resources: [secrets] }] }
 EOF`);
-  expect((await tab.run('! kubectl create secret generic a')).replaceAll(/\s/g, '')).toContain('connectstonootherserver');
+  expect((await tab.run('! kubectl create secret generic a')).replaceAll(/\s/g, '')).toContain(
+    'connectstonootherserver',
+  );
+  // The console is the log of the apiserver.
+  tab.problems.splice(0).forEach((problem) => expect(problem).toContain('request failed'));
 });

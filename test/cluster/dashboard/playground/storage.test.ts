@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { isFirefox, openTab, startFirefox, Tab, url } from './tab.ts';
 
-const fill = (name: string) => `head -c 900000 /dev/urandom > /tmp/big && kubectl create secret generic ${name} --from-file=/tmp/big`;
+const fill = (name: string) =>
+  `head -c 900000 /dev/urandom > /tmp/big && kubectl create secret generic ${name} --from-file=/tmp/big`;
 
 /** Runs statements with `store`, the table of the saved records. */
 const inDatabase = (statements: string, version = 1) => `new Promise((resolve) => {
@@ -64,7 +65,9 @@ test.skipIf(isFirefox)('a tab that slept for a day loses no node', async () => {
 });
 
 test('with full storage, the cluster goes on, and a reload finds the last saved state', async () => {
-  await using small = isFirefox ? await startFirefox({ 'dom.quotaManager.temporaryStorage.fixedLimit': 8_192 }) : undefined;
+  await using small = isFirefox
+    ? await startFirefox({ 'dom.quotaManager.temporaryStorage.fixedLimit': 8_192 })
+    : undefined;
   const tab = small ? await Tab.open(await small.newContext()) : await openTab('licenses.txt');
   if (!small) {
     const session = await tab.page.context().newCDPSession(tab.page);
@@ -105,7 +108,11 @@ test.for([
 
 test.for([
   ['100,000 replicas', 'kubectl create deployment many --image=nginx --replicas=100000', 'at most 300 pods'],
-  ['endless Secrets', `${fill('s')}; while kubectl create secret generic s$((i+=1)) --from-file=/tmp/big; do :; done`, 'at most 64 MiB'],
+  [
+    'endless Secrets',
+    `${fill('s')}; while kubectl create secret generic s$((i+=1)) --from-file=/tmp/big; do :; done`,
+    'at most 64 MiB',
+  ],
 ] as const)('%s end at a limit, and the page still responds', async ([, script, message]) => {
   const tab = await openTab('#/picture');
   await tab.run(script);

@@ -1,4 +1,11 @@
-import { firefox, type Browser, type BrowserContext, type BrowserContextOptions, type Frame, type Page } from 'playwright-core';
+import {
+  firefox,
+  type Browser,
+  type BrowserContext,
+  type BrowserContextOptions,
+  type Frame,
+  type Page,
+} from 'playwright-core';
 import { afterAll, expect, onTestFinished } from 'vitest';
 import { startBrowser } from '../../../harness/open-page.ts';
 import { eventually, waitMs } from '../../../harness/wait.ts';
@@ -39,7 +46,10 @@ export class Tab {
     page.setDefaultTimeout(waitMs);
     page.on('pageerror', (error) => this.problems.push(error.stack || error.message));
     page.on('console', (message) => message.type() === 'error' && this.problems.push(message.text()));
-    page.on('request', (sent) => [url, 'blob:', 'data:'].some((own) => sent.url().startsWith(own)) || this.problems.push(sent.url()));
+    page.on(
+      'request',
+      (sent) => [url, 'blob:', 'data:'].some((own) => sent.url().startsWith(own)) || this.problems.push(sent.url()),
+    );
     onTestFinished(() => expect(this.problems).toEqual([]));
   }
 
@@ -55,7 +65,10 @@ export class Tab {
   /** Returns the visible rows of the terminal. */
   async screen(): Promise<string> {
     const rows = await this.page.locator('.xterm-rows > div').allTextContents();
-    return rows.map((row) => row.replaceAll('\u00a0', ' ').trimEnd()).join('\n').trimEnd();
+    return rows
+      .map((row) => row.replaceAll('\u00a0', ' ').trimEnd())
+      .join('\n')
+      .trimEnd();
   }
 
   async shows(expected: string | RegExp): Promise<void> {

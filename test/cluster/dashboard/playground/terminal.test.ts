@@ -67,7 +67,10 @@ test('a command appears in the live picture, and the dashboard has a shell in it
   const view = await tab.dashboard();
   await view.getByText('node-2').first().waitFor();
   await tab.run(web);
-  await view.getByText(/wherry creates.* web/i).first().waitFor();
+  await view
+    .getByText(/wherry creates.* web/i)
+    .first()
+    .waitFor();
   expect(await tab.run('wherry trace pod/web')).toContain('assigned Pod web');
   await tab.run('kubectl port-forward web 8080:80 &');
   await tab.sees('curl localhost:8080', 'Welcome to nginx');

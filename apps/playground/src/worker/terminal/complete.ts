@@ -9,7 +9,11 @@ import { files } from '../../node/fs.ts';
 
 /** Returns the words that may stand at the end of a line. The terminal keeps those that match. */
 export async function complete(line: string, cwd: string, programs: readonly string[]): Promise<readonly string[]> {
-  const words = line.split(/[|;&(]/).at(-1)!.trimStart().split(/ +/);
+  const words = line
+    .split(/[|;&(]/)
+    .at(-1)!
+    .trimStart()
+    .split(/ +/);
   const typed = words.pop()!;
   if (words.length === 0 && !typed.includes('/')) return programs;
   const isKubectl = ['kubectl', 'wherry', 'k'].includes(words.shift()!);
@@ -42,11 +46,13 @@ async function completeKubectl(words: readonly string[], typed: string): Promise
     else operands.push(word);
   }
   const namespace = /(?:^| )(?:-n|--namespace)[ =](\S+)/.exec(words.join(' '))?.[1] ?? '';
-  const namesOf = (type: string) => ask('get', type, `--namespace=${namespace}`, '-o=jsonpath={.items[*].metadata.name}');
+  const namesOf = (type: string) =>
+    ask('get', type, `--namespace=${namespace}`, '-o=jsonpath={.items[*].metadata.name}');
   if (flag === '-n' || flag === '--namespace') return namesOf('namespaces');
   if (flag !== undefined || /^[<>]/.test(words.at(-1) ?? '')) return undefined;
   if (typed.startsWith('-')) return completionFlags(flags());
-  if (command === undefined || command.subcommands) return (command?.subcommands ?? apiCommands).map(({ name }) => name);
+  if (command === undefined || command.subcommands)
+    return (command?.subcommands ?? apiCommands).map(({ name }) => name);
   const [type = '', name] = typed.split('/');
   if (name !== undefined) return (await namesOf(type)).map((one) => `${type}/${one}`);
   if (['logs', 'exec', 'attach', 'port-forward', 'debug'].includes(command.name)) return namesOf('pods');

@@ -39,6 +39,6 @@ export function createKubectl(size: { columns: number; rows: number }, now: () =
 /** @param onBroken is called if the reader has gone, as `head` does */
 function outputOf(print: (bytes: string) => Promise<unknown>, onBroken: () => void): Writable {
   return new Writable({
-    write: (chunk: Buffer, _encoding, done) => void print(chunk.toString('latin1')).catch(onBroken).then(() => done()),
+    write: (chunk: Buffer, _encoding, done) => void print(chunk.toString('latin1')).catch(onBroken).finally(done),
   });
 }

@@ -26,7 +26,7 @@ export function createPagePrograms(page: PageApi): Record<string, Program> {
     if (text !== undefined) writeFileSync(path, text);
   });
   return {
-    ...{ edit, vi: edit, vim: edit, nano: edit },
+    ...Object.fromEntries(['edit', 'vi', 'vim', 'nano'].map((name) => [name, edit])),
     share: forOneFile(async (path) => page.share(await readTextFile(path))),
     help: (process) => process.print(help).then(() => 0),
   };

@@ -1,4 +1,13 @@
-import { commandNames, Machine, Pipe, socketPair, Space, toBytes, type Network, type SpawnOptions } from '@wherry/shell';
+import {
+  commandNames,
+  Machine,
+  Pipe,
+  socketPair,
+  Space,
+  toBytes,
+  type Network,
+  type SpawnOptions,
+} from '@wherry/shell';
 import { notSimulated, Processor, type Cluster } from '@wherry/standalone/for-playground';
 import type { PageApi } from '../messages.ts';
 import { childProcesses } from '../../node/child-process.ts';
@@ -39,7 +48,15 @@ export class Terminal {
     const programs = new Map(Object.entries({ kubectl, wherry: kubectl, k: kubectl, ...createPagePrograms(page) }));
     const names = [...commandNames, ...programs.keys()];
     const hasCommand = (name: string): boolean => names.includes(name);
-    this.#machine = new Machine({ hostname: 'playground', memory: new Space(64 << 20), files, network, clock, programs, hasCommand });
+    this.#machine = new Machine({
+      hostname: 'playground',
+      memory: new Space(64 << 20),
+      files,
+      network,
+      clock,
+      programs,
+      hasCommand,
+    });
     this.#processor = new Processor(clock);
     childProcesses.run = (command, env) => this.#run(command, env);
     void this.#showScreen(page);
@@ -75,13 +92,18 @@ export class Terminal {
     const step = this.#processor.createStep(() => undefined);
     let noted: Promise<void> | undefined;
     const process = this.#machine.spawn({
-      ...{ stdout, stderr, tty: true, cwd: '/root', ...more },
+      ...more,
+      stdout,
+      stderr,
+      tty: true,
+      cwd: '/root',
       command: command.map(toBytes),
       env: new Map(Object.entries(env).map(([name, value]) => [name, toBytes(value)])),
       // A loop must not write notes faster than the screen shows them.
       step: () => noted ?? step(),
       onNotSimulated(what, kind) {
-        const note = kind === 'network' ? 'This terminal reaches only localhost. Type help for more.' : notSimulated(what);
+        const note =
+          kind === 'network' ? 'This terminal reaches only localhost. Type help for more.' : notSimulated(what);
         noted = stderr.write(`${note}\r\n`, never).then(() => (noted = undefined));
       },
     });

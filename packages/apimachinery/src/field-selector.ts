@@ -79,3 +79,8 @@ function unescapeValue(value: string): string {
   }
   return text;
 }
+
+/** Returns the selector for one name. The names of some kinds, such as Roles, may contain `=` and commas. */
+export function nameSelector(name: string, field = 'metadata.name'): string {
+  return formatFieldSelector([{ field, op: '=', value: name }]);
+}

@@ -19,6 +19,7 @@ export { formatGoType, formatGoValue } from './go-format.ts';
 export {
   formatFieldSelector,
   matchesFields,
+  nameSelector,
   parseFieldSelector,
   type FieldRequirement,
 } from './field-selector.ts';

@@ -1,6 +1,6 @@
 import type { Pod } from '@wherry/api';
 import { claimKeysOfPod, getCondition, isPodActive } from '@wherry/api/pod-logic';
-import type { KubeObject } from '@wherry/apimachinery';
+import { nameSelector, type KubeObject } from '@wherry/apimachinery';
 import { missingConfiguration } from './checks/configuration.ts';
 import { crashedContainers } from './checks/crashes.ts';
 import { remainingResources } from './checks/deletions.ts';
@@ -257,7 +257,7 @@ class SnapshotReader {
       missing.filter(({ key, name }) => key !== undefined && isObjectName(name)).map((one) => [keyOf(one), one]),
     );
     const readKeys = async ({ kind, name, namespace }: (typeof missing)[number]): Promise<void> => {
-      const selector = `&fieldSelector=${encodeURIComponent(`metadata.name=${name}`)}`;
+      const selector = `&fieldSelector=${encodeURIComponent(nameSelector(name))}`;
       const items = (await this.#listAll(pathOf('api/v1', namespace, paths[kind][1]), selector)) ?? [];
       this.snapshot.objects.push(...items.map((item) => withoutValues({ ...item, kind })));
     };

@@ -1,3 +1,4 @@
+import { nameSelector } from '@wherry/apimachinery';
 import type { VNode } from 'preact';
 import { html } from 'htm/preact';
 import type { KubeObject } from '../client/resource.ts';
@@ -13,7 +14,7 @@ export function StateOfObject({ object }: { readonly object: KubeObject }): VNod
   const kind = useKinds().kinds.find((one) => one.group === group && one.kind === object.kind);
   const { columns, items } = useTable(kind && { ...kind, version }, {
     namespace,
-    fieldSelector: `metadata.name=${name}`,
+    fieldSelector: nameSelector(name),
   });
   const cellOf = (title: string): string | undefined => {
     const value = items[0]?.cells[columns.findIndex((column) => column.name === title)];

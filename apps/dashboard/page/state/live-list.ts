@@ -1,3 +1,4 @@
+import { nameSelector } from '@wherry/apimachinery';
 import { listObjects, type ListOptions } from '../client/objects.ts';
 import type { KubeObject, ObjectRef, ResourceRef } from '../client/resource.ts';
 import { watchObjects } from '../client/watch.ts';
@@ -39,7 +40,7 @@ export function useObjects<T extends KubeObject = KubeObject>(
 export function useObject<T extends KubeObject = KubeObject>(
   ref: ObjectRef | undefined,
 ): { readonly object: T | undefined; readonly isLoaded: boolean; readonly error: Error | undefined } {
-  const selection = ref && { namespace: ref.namespace, fieldSelector: `metadata.name=${ref.name}` };
+  const selection = ref && { namespace: ref.namespace, fieldSelector: nameSelector(ref.name) };
   const { items, isLoaded, error } = useObjects<T>(ref, selection);
   return { object: items[0], isLoaded, error };
 }

@@ -1,4 +1,4 @@
-import type { KubeObject } from '@wherry/apimachinery';
+import { nameSelector, type KubeObject } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import { Informer, type RestClient } from '@wherry/client';
 
@@ -66,7 +66,7 @@ export async function waitFor<T extends KubeObject>(
   };
   const informer: Informer<T> = new Informer(client, resource, {
     namespace,
-    fieldSelector: `metadata.name=${name}`,
+    fieldSelector: nameSelector(name),
     onError(error) {
       if (!informer.hasSynced) describeState = () => `${resource.plural} cannot be listed: ${(error as Error).message}`;
     },

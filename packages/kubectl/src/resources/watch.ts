@@ -1,4 +1,4 @@
-import { parseExactJson, withItemTypes } from '@wherry/apimachinery';
+import { nameSelector, parseExactJson, withItemTypes } from '@wherry/apimachinery';
 import type { Session } from '@wherry/command-line';
 import type { Unstructured } from './unstructured.ts';
 
@@ -51,7 +51,7 @@ export async function watchObjectUntil(
 ): Promise<boolean> {
   const deadline = AbortSignal.timeout(Math.min(timeoutMs, maxTimerMs));
   const either = AbortSignal.any([signal, deadline]);
-  const query = { fieldSelector: `metadata.name=${target.name}` };
+  const query = { fieldSelector: nameSelector(target.name) };
   while (!either.aborted) {
     const list = await session.request<{ metadata: { resourceVersion?: string }; items?: Unstructured[] | null }>({
       method: 'GET',

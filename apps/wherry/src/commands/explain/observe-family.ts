@@ -10,7 +10,7 @@ import {
   services,
   statefulSets,
 } from '@wherry/api';
-import { StatusError, type KubeObject } from '@wherry/apimachinery';
+import { nameSelector, StatusError, type KubeObject } from '@wherry/apimachinery';
 import { Informer, type InformerOptions, type RestClient } from '@wherry/client';
 import { type OwnerTree, type OwnedKind, ownedKinds } from '@wherry/client/trace';
 
@@ -58,7 +58,7 @@ export async function observeFamily(client: RestClient, family: OwnerTree, optio
   const see = (object: KubeObject): void => family.see(object, now());
   const lose = (object: KubeObject): void => family.lose(object, now());
   const synced = [
-    start(resource, { namespace, fieldSelector: `metadata.name=${name}` }, see, lose),
+    start(resource, { namespace, fieldSelector: nameSelector(name) }, see, lose),
     ...ownedResourcesOf(resource).map((each) => start(each, { namespace }, see, lose)),
     // Events of cluster-scoped objects are in the namespace default.
     start(events, { namespace: namespace ?? 'default' }, (event) => family.report(event, now())),

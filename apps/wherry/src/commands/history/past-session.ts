@@ -1,4 +1,4 @@
-import { notFound } from '@wherry/apimachinery';
+import { nameSelector, notFound } from '@wherry/apimachinery';
 import type { RestRequest } from '@wherry/client';
 import { CliError, Session, statusOf, type Io } from '@wherry/command-line';
 import type { Unstructured } from '@wherry/kubectl/resources';
@@ -43,7 +43,7 @@ export class PastSession extends Session {
     // A token for the next page has the resource version already.
     if (query['continue'] === undefined)
       Object.assign(query, { resourceVersion: this.#resourceVersion, resourceVersionMatch: 'Exact' });
-    if (name !== undefined) query['fieldSelector'] = `metadata.name=${name}`;
+    if (name !== undefined) query['fieldSelector'] = nameSelector(name);
     const answer = await super.request<ListAnswer>({ ...request, path: list, query });
     if (answer.metadata?.resourceVersion !== this.#resourceVersion)
       throw new CliError(`the server has no history of ${target.resource}`);

@@ -1,4 +1,5 @@
 import type { Event } from '@wherry/api';
+import { nameSelector } from '@wherry/apimachinery';
 import {
   alignColumns,
   bool,
@@ -75,7 +76,7 @@ async function selectorOf({ flags, session }: EventsInvocation): Promise<string>
   if (!type || !name) throw new CliError('--for must be in resource/name form');
   const resource = findApiResource(await serverResources(session), type);
   if (!resource) throw new UnprefixedError(new UnknownResourceTypeError(type).message);
-  return `involvedObject.kind=${resource.kind},involvedObject.name=${name}`;
+  return `involvedObject.kind=${resource.kind},${nameSelector(name, 'involvedObject.name')}`;
 }
 
 /** Returns a function for the rows of one table. Only its first result has the headers. */

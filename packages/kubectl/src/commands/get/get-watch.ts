@@ -1,4 +1,4 @@
-import { parseExactJson } from '@wherry/apimachinery';
+import { nameSelector, parseExactJson } from '@wherry/apimachinery';
 import { CliError, statusOf, throwCollected } from '@wherry/command-line';
 import { splitOutputFlag } from '../../printing/printer.ts';
 import { formatTable, type ServerTable, type TableColumn } from '../../printing/table.ts';
@@ -27,7 +27,7 @@ export async function watchObjects(invocation: GetInvocation): Promise<void> {
   const name = infos[0]?.name;
   const query: Record<string, string | undefined> = {
     labelSelector: flags.selector || undefined,
-    fieldSelector: name === undefined ? flags['field-selector'] || undefined : `metadata.name=${name}`,
+    fieldSelector: name === undefined ? flags['field-selector'] || undefined : nameSelector(name),
   };
   const { format } = splitOutputFlag(flags.output);
   const show =

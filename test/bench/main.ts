@@ -23,6 +23,7 @@ import { namedClusters } from './cluster/named-clusters.ts';
 import { packageStart } from './cluster/package-start.ts';
 import { operatorPlans } from './cluster/check-operator.ts';
 import { playAndWhy } from './cluster/play.ts';
+import { playground } from './cluster/playground.ts';
 import { standalone, standaloneLoad } from './cluster/standalone.ts';
 import { up } from './cluster/up.ts';
 import { markdownOf, withHeadlines, withMeasurement } from './document.ts';
@@ -75,6 +76,7 @@ const parts: Record<string, Part> = {
   'package-start': packageStart,
   'control-plane-by-seed': controlPlaneBySeed,
   play: playAndWhy,
+  playground,
   'check-operator': operatorPlans,
   scheduling,
   'cluster-load': clusterLoad,

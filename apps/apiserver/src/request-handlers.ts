@@ -78,6 +78,7 @@ export function createRequestHandlers(given: RequestHandlerOptions): RequestHand
     isKind: (kind) => registry.served.values().some(({ resource }) => resource.kind === kind),
     advertised,
     isStoreLeader: options.isStoreLeader,
+    now: options.now,
   });
   const app = createAppWithUpgrades(given, { streaming, aggregator }, requestLog);
   const unanswered = new Set<RequestState>();

@@ -46,7 +46,7 @@ export function Controls({ onAbout }: { readonly onAbout: () => void }): VNode {
     { label: 'Reset the cluster', onSelect: () => void confirmReset(), isDangerous: true },
   ];
   return html`<header class="tab-bar">
-    <p class="tab-title"><b>Playground</b> <span class="muted">A real control plane with simulated nodes</span></p>
+    <p class="tab-title"><b>Playground</b> <span class="muted"><span>Real control plane, </span>simulated nodes</span></p>
     <p class="tone-warning" role="status">${activity ?? (stopped.length > 0 && `Stopped: ${stopped.join(', ')}`)}</p>
     <${Menu} label="Stop or start" items=${switches} />
     <${Menu} label=${ahead > 0 ? `Clock +${humanDuration(ahead)}` : 'Clock'} items=${steps} />

@@ -1,5 +1,5 @@
 import { setHost } from '@wherry/dashboard/page/client/host.ts';
-import { createStore, useStore } from '@wherry/dashboard/page/state/store.ts';
+import { useStore } from '@wherry/dashboard/page/state/store.ts';
 import { restoreTheme } from '@wherry/dashboard/page/ui/theme.ts';
 import { Toasts } from '@wherry/dashboard/page/ui/toast.ts';
 import { html, render } from 'htm/preact';
@@ -12,8 +12,6 @@ import { acceptDrops } from './files.ts';
 import { isLink } from './link.ts';
 import { focusTerminal, print, TerminalPane, terminalSize } from './terminal-pane.ts';
 
-/** The dashboard would replace the address, so it waits until the user has decided about a link. */
-const isLinkOpen = createStore(isLink(location.hash));
 const waitingTexts = {
   starting: 'The cluster is starting.',
   resetting: 'The cluster is being deleted. If this takes long, close other tabs of this page.',
@@ -30,16 +28,17 @@ Object.assign(window, { dashboardHost });
 restoreTheme();
 acceptDrops(window);
 addEventListener('hashchange', () => isLink(location.hash) && location.reload());
+// A link stays in the address until the cluster runs, so that it outlasts a reset of damaged data.
+phase.subscribe(() => {
+  if (phase.get() === 'running' && !location.hash.startsWith('#/')) history.replaceState(null, '', '#/picture');
+});
 render(html`<${Playground} />`, document.getElementById('page')!);
-void begin();
+void begin(location.hash);
 
-async function begin(): Promise<void> {
-  if (location.hash.startsWith('#/')) return focusTerminal();
-  const view = isLinkOpen.get() ? await (await import('./link-dialog.ts')).followLink(location.hash) : undefined;
-  history.replaceState(null, '', `#${view ?? '/picture'}`);
-  isLinkOpen.set(false);
-  if (view === undefined) await offerWays();
-  else focusTerminal();
+async function begin(fragment: string): Promise<void> {
+  if (fragment === '') return offerWays();
+  if (isLink(fragment)) location.replace(`#${await (await import('./link-dialog.ts')).followLink(fragment)}`);
+  focusTerminal();
 }
 
 async function offerWays(): Promise<void> {
@@ -51,14 +50,17 @@ async function offerWays(): Promise<void> {
   else document.querySelector('iframe')?.contentDocument?.getElementById('content')?.focus({ preventScroll: true });
 }
 
+function connectFrame({ target }: Event): void {
+  const frame = (target as HTMLIFrameElement).contentWindow!;
+  acceptDrops(frame);
+  // The tour hides the terminal, and ends with a link to the exercises, which need it.
+  frame.addEventListener('click', (event) => {
+    if ((event.target as Element).closest('a[href*="#/exercises"]')) terminalSize.set('normal');
+  });
+}
+
 function Playground(): VNode {
-  const [current, messages, size, waits] = [
-    useStore(phase),
-    useStore(notices),
-    useStore(terminalSize),
-    useStore(isLinkOpen),
-  ];
-  const onLoad = (event: Event): void => acceptDrops((event.target as HTMLIFrameElement).contentWindow!);
+  const [current, messages, size] = [useStore(phase), useStore(notices), useStore(terminalSize)];
   return html`<div class="tab">
     <${Controls} onAbout=${offerWays} />
     <div role="alert">${messages.map(
@@ -68,7 +70,7 @@ function Playground(): VNode {
     ${
       current === 'running'
         ? html`<main class=${`tab-panes terminal-${size}`}>
-            <div class="tab-dashboard">${!waits && html`<iframe title="Dashboard" src="dashboard.html" onLoad=${onLoad}></iframe>`}</div>
+            <div class="tab-dashboard"><iframe title="Dashboard" src="dashboard.html" onLoad=${connectFrame}></iframe></div>
             <${TerminalPane} />
           </main>`
         : html`<${NotRunning} reason=${current} />`

@@ -26,6 +26,8 @@ export function TerminalPane(): VNode {
   useLayoutEffect(() => {
     const leave = () => (head.current!.lastElementChild as HTMLElement).focus();
     const { terminal, dispose } = createTerminal(screen.current!, leave);
+    // The table of `kubectl get pods` then fits on a phone.
+    if (innerWidth < 480) terminal.options.fontSize = 11;
     terminal.onData((keys) => void cluster.type(keys));
     terminal.onResize(({ cols, rows }) => void cluster.resize(cols, rows));
     const leaveToBrowser = (event: KeyboardEvent): void => {

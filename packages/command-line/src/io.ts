@@ -13,6 +13,8 @@ export interface Io {
   readonly cwd: string;
   /** Signal that is aborted by SIGINT and SIGTERM. */
   readonly signal: AbortSignal;
+  /** The name by which the apiserver knows the program. Defaults to `wherry`. */
+  readonly program?: string;
   now(): Date;
 }
 

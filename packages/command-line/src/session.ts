@@ -176,7 +176,8 @@ export class Session implements AsyncDisposable {
       loaded = { config, namespace: 'default', context: '', raw: {} };
     }
     const config = await this.#withPlugin(await overrideConfig(loaded.config, flags));
-    return { config, namespace: loaded.namespace };
+    const userAgent = `${this.#io.program ?? 'wherry'}/${kubernetesVersion}`;
+    return { config: { ...config, userAgent }, namespace: loaded.namespace };
   }
 
   /** Adds the credentials from the kubeconfig's credential plugin, unless the command line contains credentials. */
@@ -231,7 +232,6 @@ async function overrideConfig(config: ClientConfig, flags: ConnectionFlags): Pro
         }
       : {}),
     ...(flags.username && { username: flags.username, password: flags.password }),
-    userAgent: `wherry/${kubernetesVersion}`,
   };
 }
 

@@ -7,6 +7,7 @@ import type { Browser, Page } from 'playwright-core';
 import { programPath } from '../../harness/programs.ts';
 import { shootFaults, shootManifest } from './fault-screenshots.ts';
 import { nextFrame, runDashboard, startBrowser } from '../../harness/open-page.ts';
+import { servePlayground } from '../../harness/serve-playground.ts';
 import { startCluster } from '../../harness/control-plane/simulated-cluster.ts';
 
 const folder = fileURLToPath(new URL('../../../docs/pictures/', import.meta.url));
@@ -74,6 +75,26 @@ async function shoot(browser: Browser, address: string, shot: Shot, kubectl: Kub
   await page.goto(address);
   await page.locator('[data-node]').first().waitFor();
   await prepare(page, kubectl);
+  return save(page, name);
+}
+
+async function shootPlayground(browser: Browser): Promise<number> {
+  using server = await servePlayground();
+  const page = await browser.newPage({ viewport: { width: 1440, height: 815 }, deviceScaleFactor: 2 });
+  const view = page.frameLocator('iframe');
+  await page.goto(`${server.url}#/picture`);
+  await view.locator('[data-node]').first().waitFor();
+  await page.keyboard.type('kubectl create deployment shop --image=nginx --replicas=5\n');
+  await view.locator('.picture-node .ready').nth(4).waitFor();
+  await page.keyboard.type('kubectl get pods\nkubectl exec deploy/shop -- curl -s localhost\n');
+  await page.keyboard.type('kubectl scale deployment shop --replicas=8\n');
+  await view.locator('.picture-node [data-pod]').nth(5).waitFor();
+  return save(page, 'playground');
+}
+
+/** Saves a picture of a page, and closes it. @returns its size in bytes */
+async function save(page: Page, name: string): Promise<number> {
+  const context = page.context();
   const session = await context.newCDPSession(page);
   const { data } = await session.send('Page.captureScreenshot', { format: 'webp', quality: 82 });
   const image = Buffer.from(data, 'base64');
@@ -113,4 +134,5 @@ for (const shot of shots.filter(({ name }) => positionals.length === 0 || positi
   total += bytes;
   console.log(`docs/pictures/${shot.name}.webp  ${Math.round(bytes / 1_000)} kB`);
 }
+if (positionals.length === 0 || positionals.includes('playground')) total += await shootPlayground(browser);
 if (total > maxBytes) throw new Error(`the pictures have ${total} bytes, and ${maxBytes} are allowed`);

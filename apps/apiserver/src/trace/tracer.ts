@@ -27,6 +27,8 @@ export interface TracerOptions {
   /** Returns host:port of this apiserver, as clients see it. */
   advertised(): string;
   isStoreLeader?: (() => boolean) | undefined;
+  /** The clock of the apiserver, if it is not the system's. */
+  now?: (() => number) | undefined;
 }
 
 export const tracePath = '/debug/wherry/trace';
@@ -44,6 +46,7 @@ export class Tracer {
   isRead = false;
   readonly #options: TracerOptions;
   readonly #readers = new Set<TraceReader>();
+  #aheadMs = 0;
   #isStoreLeader = false;
   #leaderTimer: NodeJS.Timeout | undefined;
 
@@ -64,6 +67,15 @@ export class Tracer {
     };
   }
 
+  /** Shifts a time of performance.now() to the apiserver's clock, so that messages and objects have the same times. */
+  time(at = performance.now()): number {
+    const { now } = this.#options;
+    const aheadMs = now ? now() - Date.now() : 0;
+    // The two readings differ a little each time, which must not change the order of messages.
+    if (Math.abs(aheadMs - this.#aheadMs) > 500) this.#aheadMs = aheadMs;
+    return at + this.#aheadMs;
+  }
+
   /** Starts the trace of a request. `startedAt` is a time of performance.now(). */
   request(request: IncomingMessage, seen: IdentifiedRequest, startedAt: number): RequestTrace {
     return new RequestTrace(this, clientOf(request, seen.user?.name), seen, startedAt);
@@ -75,7 +87,7 @@ export class Tracer {
     const kind = this.#options.kindOf(info.group, info.version, info.resource) ?? '';
     const deliver = (type: WatchEventType, entry: Entry): void => {
       const subject = subjectOf(info.group, kind, entry);
-      this.send(subject, () => formatEventMessage(client, type, subject, entry, performance.now()));
+      this.send(subject, () => formatEventMessage(client, type, subject, entry, this.time()));
     };
     return new WatchTrace(this, deliver);
   }
@@ -93,7 +105,7 @@ export class Tracer {
     let line: string | undefined;
     for (const reader of this.#readers)
       if (reader.acceptsConnections && pods.some(reader.wants))
-        reader.send((line ??= formatConnectionMessage(connection, performance.now())));
+        reader.send((line ??= formatConnectionMessage(connection, this.time())));
   }
 
   /** Returns the object that the URL of a request names. */
@@ -105,9 +117,9 @@ export class Tracer {
   #stream(response: Response, reader: TraceReader, signal: AbortSignal): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     response.writeHead(200, { 'content-type': 'application/json', 'cache-control': 'no-cache, private' });
-    response.write(formatOpenedMessage(this.#options.advertised(), performance.now()));
+    response.write(formatOpenedMessage(this.#options.advertised(), this.time()));
     const isLeader = this.#options.isStoreLeader?.();
-    if (isLeader !== undefined) response.write(formatStoreMessage(isLeader, performance.now()));
+    if (isLeader !== undefined) response.write(formatStoreMessage(isLeader, this.time()));
     const end = (): void => {
       this.#readers.delete(reader);
       this.isRead = this.#readers.size > 0;
@@ -134,7 +146,7 @@ export class Tracer {
       const isLeader = isStoreLeader();
       if (isLeader === this.#isStoreLeader) return;
       this.#isStoreLeader = isLeader;
-      for (const reader of this.#readers) reader.send(formatStoreMessage(isLeader, performance.now()));
+      for (const reader of this.#readers) reader.send(formatStoreMessage(isLeader, this.time()));
     }, leaderPollMs).unref();
   }
 }
@@ -180,7 +192,7 @@ export class RequestTrace implements TraceNotes {
     const isRequested = changed !== undefined && isAbout(info, requested, changed);
     const [subject, written] = isRequested ? [changed, this.#written] : [requested, undefined];
     this.#tracer.send(info.isResource ? subject : undefined, () => {
-      const [client, startedAt, endedAt] = [this.#client, this.#startedAt, performance.now()];
+      const [client, startedAt, endedAt] = [this.#client, this.#tracer.time(this.#startedAt), this.#tracer.time()];
       return formatRequestMessage({ client, info, subject, written, code, startedAt, endedAt });
     });
   }

@@ -20,8 +20,11 @@ export function Menu({ label, items }: { readonly label: string; readonly items:
     const closeOutside = (event: Event): void => {
       if (!element.current?.contains(event.target as Node)) setOpen(false);
     };
-    addEventListener('pointerdown', closeOutside);
-    return () => removeEventListener('pointerdown', closeOutside);
+    const listening = new AbortController();
+    addEventListener('pointerdown', closeOutside, listening);
+    // A click in another frame arrives only as this event.
+    addEventListener('blur', () => setOpen(false), listening);
+    return () => listening.abort();
   }, [isOpen]);
   const handleKey = (event: KeyboardEvent): void => {
     const all = [...(element.current?.querySelectorAll<HTMLElement>('[role=menuitem]') ?? [])];
@@ -38,6 +41,7 @@ export function Menu({ label, items }: { readonly label: string; readonly items:
   const select = (item: MenuItem): void => {
     if (item.disabledReason !== undefined) return;
     setOpen(false);
+    element.current?.querySelector('button')?.focus();
     item.onSelect();
   };
   return html`<div class="menu" ref=${element} onKeyDown=${handleKey}>

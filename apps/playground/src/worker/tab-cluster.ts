@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { RestClient } from '@wherry/client';
 import { kubeconfigOf, laptopCapacity, startClusterWith, type Cluster } from '@wherry/standalone/for-playground';
 import { stringify } from 'yaml';
 import type { PageApi } from './messages.ts';
@@ -42,7 +43,8 @@ export async function startTabCluster(database: string, page: PageApi): Promise<
     },
     { clock, credentials, storeOptions: { dataDirectory, limits: { quotaBytes: maxStoreBytes } } },
   );
-  limits.client = cluster.client;
+  // Another name would be one more client in the live picture.
+  limits.client = new RestClient({ ...cluster.config, userAgent: 'wherry-dashboard' });
   ensureFile('/root/.kube/config', stringify(kubeconfigOf({ servers: [cluster.url], token })));
   ensureFile('/etc/hosts', '127.0.0.1 localhost\n');
   mkdirSync('/tmp');

@@ -27,6 +27,7 @@ test('a shared link shows its manifests before it applies them, and markup stays
   await tab.show(hash);
   await tab.click('Apply');
   await tab.sees('kubectl logs loud', markup);
+  await tab.run(`kubectl wait role '${markup}' --for=jsonpath={.kind}=Role && kubectl events --for 'role/${markup}'`);
   const view = await tab.show('/objects/rbac.authorization.k8s.io/v1/roles');
   await view.getByRole('link', { name: markup }).click();
   await view.getByRole('heading', { name: markup }).waitFor();

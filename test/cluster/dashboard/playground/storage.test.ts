@@ -109,8 +109,8 @@ test.for([
 test.for([
   ['100,000 replicas', 'kubectl create deployment many --image=nginx --replicas=100000', 'at most 300 pods'],
   [
-    'endless Secrets',
-    `${fill('s')}; while kubectl create secret generic s$((i+=1)) --from-file=/tmp/big; do :; done`,
+    'endless ConfigMaps',
+    'head -c 750000 /dev/zero | base64 > /tmp/big; while k create cm c$((i+=1)) --from-file=/tmp/big; do :; done',
     'at most 64 MiB',
   ],
 ] as const)('%s end at a limit, and the page still responds', async ([, script, message]) => {

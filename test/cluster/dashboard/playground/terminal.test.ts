@@ -62,15 +62,13 @@ test('Ctrl-C ends logs -f and endless output, and reaches a command in a pod', a
   }
 });
 
-test('a command appears in the live picture, and the dashboard has a shell in its pod', async () => {
+test('a command appears in the live picture, also after a skip, and the dashboard has a shell in its pod', async () => {
   const tab = await openTab('#/picture');
   const view = await tab.dashboard();
   await view.getByText('node-2').first().waitFor();
+  await tab.choose('Clock', 'Skip 1 hour');
   await tab.run(web);
-  await view
-    .getByText(/wherry creates.* web/i)
-    .first()
-    .waitFor();
+  await view.getByText('kubectl created pod web').first().waitFor();
   expect(await tab.run('wherry trace pod/web')).toContain('assigned Pod web');
   await tab.run('kubectl port-forward web 8080:80 &');
   await tab.sees('curl localhost:8080', 'Welcome to nginx');

@@ -96,6 +96,7 @@ async function readTrace(index: number, options: FollowOptions, onOpen: () => vo
   try {
     for await (const line of cluster.trace(index, signal)) {
       const message = JSON.parse(line) as TraceMessage;
+      if ('time' in message) clock.catchUp(message.time);
       if (message.type === 'OPENED') {
         server = apiserver(message.apiserver);
         clock.set(message.time);

@@ -6,6 +6,11 @@ export class ServerClock {
     return Date.now() + this.#aheadMs;
   }
 
+  /** Follows a clock that was advanced. @param time the time of a message that has arrived */
+  catchUp(time: string): void {
+    if (Date.parse(time) > this.now() + 2_000) this.set(time);
+  }
+
   /** @param time the current time of an apiserver */
   set(time: string): void {
     this.#aheadMs = Date.parse(time) - Date.now();

@@ -38,5 +38,6 @@ function findPod(pod: TraceConnection['to'], stage: HTMLElement): Point | undefi
     stage.querySelector(`[data-pod="${CSS.escape(`${pod.namespace}/${pod.name}`)}"]`) ??
     stage.querySelector(`[data-node="${CSS.escape(pod.node)}"] .picture-pods`);
   const [box, origin] = [tile?.getBoundingClientRect(), stage.getBoundingClientRect()];
-  return box && { x: box.x + box.width / 2 - origin.x, y: box.bottom - origin.y };
+  const zoom = origin.width / stage.clientWidth;
+  return box && { x: (box.x + box.width / 2 - origin.x) / zoom, y: (box.bottom - origin.y) / zoom };
 }

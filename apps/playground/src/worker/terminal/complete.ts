@@ -65,7 +65,8 @@ async function completeKubectl(words: readonly string[], typed: string): Promise
 async function ask(...args: string[]): Promise<string[]> {
   const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()];
   const [printed, signal] = [text(stdout), AbortSignal.timeout(10_000)];
-  await runProgram(args, apiCommands, { stdin, stdout, stderr, signal, env: {}, cwd: '/', now: () => new Date() });
+  const io = { stdin, stdout, stderr, signal, env: {}, cwd: '/', program: 'kubectl', now: () => new Date() };
+  await runProgram(args, apiCommands, io);
   stdout.end();
   return (await printed).split(/\s+/);
 }

@@ -29,6 +29,7 @@ export function createKubectl(size: { columns: number; rows: number }, now: () =
       env: Object.fromEntries(Array.from(process.env, ([name, value]) => [name, fromBytes(value)])),
       cwd: fromBytes(process.cwd),
       signal: AbortSignal.any([process.signal, interrupted.signal]),
+      program: 'kubectl',
       now,
     });
     await Promise.all([finished(stdout.end()), finished(stderr.end())]);

@@ -1,0 +1,52 @@
+import { readFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
+import { runProgram } from '@wherry/basics';
+import { startBrowser } from '../../harness/open-page.ts';
+import { servePlayground } from '../../harness/serve-playground.ts';
+import { duration, median, ratio, type Table } from '../report.ts';
+
+const rounds = 5;
+const inNode = `const { startCluster } = await import('@wherry/standalone');
+await startCluster({ programs: true, nodes: 3 });
+process.exit();`;
+
+/** Measures the time until the playground shows its prompt and its nodes, beside the same cluster in Node. */
+export async function playground(): Promise<Table> {
+  using server = await servePlayground();
+  await using browser = await startBrowser();
+  const [first, reloads, references]: [number[], number[], number[]] = [[], [], []];
+  const urls = new Set<string>();
+  for (let round = 0; round < rounds; round++) {
+    const startMs = performance.now();
+    await runProgram(process.execPath, ['--input-type=module', '-e', inNode], { timeoutMs: 120_000 });
+    references.push(performance.now() - startMs);
+    await using page = await browser.newPage();
+    page.on('request', (request) => request.url().startsWith(server.url) && urls.add(request.url()));
+    for (const samples of [first, reloads]) {
+      await (samples === first ? page.goto(`${server.url}index.html#/picture`) : page.reload());
+      const readyMs = await page.waitForFunction(() => {
+        const { document, 0: frame } = globalThis as any;
+        const hasPrompt = document.querySelector('.xterm-rows')?.textContent.includes('$');
+        return hasPrompt && frame?.document.querySelector('[data-node]') && performance.now();
+      });
+      samples.push(await readyMs.jsonValue());
+    }
+  }
+  const sizes = [...urls].map((url) => gzipSync(readFileSync(url.replace(server.url, `${server.folder}/`))).length);
+  const cells = (ms: number): string[] => [duration(ms), duration(median(references)), ratio(median(references) / ms)];
+  return {
+    header: [
+      'The playground, until prompt and picture',
+      'in Chromium',
+      'its cluster alone, in Node from the sources',
+      'ratio',
+    ],
+    rows: [
+      [
+        `First visit: ${(sizes.reduce((sum, size) => sum + size) / 1e6).toFixed(1)} MB with gzip`,
+        ...cells(median(first)),
+      ],
+      ['Reload', ...cells(median(reloads))],
+    ],
+  };
+}

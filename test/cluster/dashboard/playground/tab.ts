@@ -16,9 +16,9 @@ export const url: string = process.env['WHERRY_PLAYGROUND']!;
 let browser: Browser | undefined;
 afterAll(() => browser?.close());
 
-/** Starts the Firefox of the system, which Playwright drives through WebDriver BiDi. */
+/** Starts the Firefox of the system. Playwright 1.65 and later send a command that Firefox ESR 153 does not know. */
 export function startFirefox(firefoxUserPrefs = {}): Promise<Browser> {
-  return firefox.launch({ channel: 'moz-firefox', executablePath: '/usr/bin/firefox-esr', firefoxUserPrefs });
+  return firefox.launch({ channel: 'moz-firefox', executablePath: '/usr/bin/firefox', firefoxUserPrefs });
 }
 
 /** Opens the playground in a new profile. */

@@ -24,16 +24,16 @@ export async function packLink(text: string): Promise<string> {
 export async function unpackLink(fragment: string): Promise<string> {
   if (fragment.length > maxLinkLength) throw new Error(tooLarge);
   if (!fragment.startsWith(prefix)) throw new Error(damaged);
-  let size = 0;
-  const limit = new TransformStream<Uint8Array, Uint8Array>({
-    transform: (chunk, next) => ((size += chunk.length) > maxTextBytes ? next.error() : next.enqueue(chunk)),
-  });
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  let [text, size] = ['', 0];
   try {
     const base64 = decodeURIComponent(fragment.slice(prefix.length)).replaceAll('-', '+').replaceAll('_', '/');
     const packed = new Blob([Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0))]).stream();
-    const bytes = await new Response(packed.pipeThrough(new DecompressionStream('gzip')).pipeThrough(limit)).bytes();
+    const reader = packed.pipeThrough(new DecompressionStream('gzip')).getReader();
+    for (let chunk; (chunk = (await reader.read()).value); text += decoder.decode(chunk, { stream: true }))
+      if ((size += chunk.length) > maxTextBytes) throw new Error(tooLarge);
     // kubectl takes a carriage return for the end of a line, so the page must show it as one.
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes).replaceAll(/\r\n?/g, '\n');
+    return (text + decoder.decode()).replaceAll(/\r\n?/g, '\n');
   } catch (cause) {
     throw new Error(size > maxTextBytes ? tooLarge : damaged, { cause });
   }

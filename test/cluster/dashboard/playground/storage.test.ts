@@ -106,17 +106,21 @@ test.for([
   await tab.reset();
 });
 
-test.for([
-  ['100,000 replicas', 'kubectl create deployment many --image=nginx --replicas=100000', 'at most 300 pods'],
-  [
-    'endless ConfigMaps',
-    'head -c 750000 /dev/zero | base64 > /tmp/big; while k create cm c$((i+=1)) --from-file=/tmp/big; do :; done',
-    'at most 64 MiB',
-  ],
-] as const)('%s end at a limit, and the page still responds', async ([, script, message]) => {
+test('100,000 replicas end at a limit, and there is room again after them', async () => {
   const tab = await openTab('#/picture');
-  await tab.run(script);
-  await tab.page.getByRole('alert').getByText(message).waitFor();
-  expect(Number(await tab.run('kubectl get pods -o name | wc -l'))).toBeLessThanOrEqual(300);
+  await tab.run('kubectl create deployment many --image=nginx --replicas=100000');
+  await tab.page.getByRole('alert').getByText('at most 300 pods').waitFor();
+  await tab.sees('kubectl get pods -o name | wc -l', /^300$/);
+  await tab.run('kubectl scale deployment many --replicas=290');
+  await tab.sees('kubectl run one-more --image=nginx', 'created');
+  await tab.reset();
+});
+
+test('endless ConfigMaps end at a limit', async () => {
+  const tab = await openTab('#/kinds');
+  await tab.run('head -c 750000 /dev/zero | base64 > /tmp/big');
+  for (let count = 0; (await tab.run(`k create cm c${count} --from-file=/tmp/big || :`)).endsWith('created'); count++)
+    expect(count).toBeLessThan(70);
+  await tab.page.getByRole('alert').getByText('at most 64 MiB').waitFor();
   await tab.reset();
 });

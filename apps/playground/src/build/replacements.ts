@@ -93,7 +93,7 @@ export const replacementPlugin: Plugin = {
 function moduleOf(module: string): OnLoadResult {
   const sources = Object.entries(replacements[module]!).map(([from, names]) => ({ from, names: names.split(' ') }));
   const absent = (name: string): string =>
-    `function ${name}() { throw new Error('${name} of ${module} is not available in a browser'); }`;
+    `function ${name}() { throw new Error('this is not available in a browser, which lacks ${name} of ${module}'); }`;
   const lines = sources.flatMap(({ from, names }) =>
     from === 'absent' ? names.map(absent) : `import { ${names.join()} } from '${from}';`,
   );

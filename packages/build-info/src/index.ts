@@ -16,7 +16,8 @@ export interface BuildInfo {
 /** Build information. The bundler replaces this name with the information of the checkout that it bundles. */
 declare const wherryBuild: BuildInfo | undefined;
 
-const timeoutMs = 5_000;
+/** In a new clone, git reads every file. If it is stopped, a bundle does not know its commit. */
+const timeoutMs = 30_000;
 const unknown = { gitCommit: '', gitTreeState: '', buildDate: '1970-01-01T00:00:00Z' } as const;
 let build: Promise<BuildInfo> | undefined;
 

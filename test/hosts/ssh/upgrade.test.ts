@@ -16,6 +16,7 @@ let hosts: Hosts;
 let owner: Owner;
 let oldTarball: string;
 let newTarball: string;
+let oldVersion: string;
 let outside: Agent;
 let clients: HttpLoad[] = [];
 
@@ -28,6 +29,9 @@ beforeAll(async () => {
   await owner.setUp();
   owner.describe(oldTarball);
   await owner.applyOk();
+  // On a busy machine, the released version builds a tarball that does not know its commit.
+  oldVersion = (await readVersions())[0]!;
+  console.log(`the nodes run ${oldVersion}`);
   await loadPeerImage(hosts.all.slice(3));
   await kubectl(['create', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'Pod', ...peerPod({ name: 'web' }) }));
   await kubectl(['create', 'service', 'nodeport', 'web', `--tcp=80:${controlPort}`, '--node-port=30080']);
@@ -42,12 +46,13 @@ afterAll(async () => {
   await hosts?.[Symbol.asyncDispose]();
 });
 
-/** Returns the number of nodes that report the released version. */
-async function countOldNodes(): Promise<number> {
+async function readVersions(): Promise<string[]> {
   const path = String.raw`{range .items[*]}{.metadata.annotations.wherry\.io/version}{"\n"}{end}`;
-  return (await kubectl(['get', 'nodes', `--output=jsonpath=${path}`]))
-    .split('\n')
-    .filter((one) => released.name.test(one)).length;
+  return (await kubectl(['get', 'nodes', `--output=jsonpath=${path}`])).trim().split('\n');
+}
+
+async function countOldNodes(): Promise<number> {
+  return (await readVersions()).filter((one) => one === oldVersion).length;
 }
 
 /** Returns a tarball of this version whose kube-proxy, the last daemon of a host, does not start. */

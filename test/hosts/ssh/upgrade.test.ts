@@ -31,7 +31,6 @@ beforeAll(async () => {
   await owner.applyOk();
   // On a busy machine, the released version builds a tarball that does not know its commit.
   oldVersion = (await readVersions())[0]!;
-  console.log(`the nodes run ${oldVersion}`);
   await loadPeerImage(hosts.all.slice(3));
   await kubectl(['create', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'Pod', ...peerPod({ name: 'web' }) }));
   await kubectl(['create', 'service', 'nodeport', 'web', `--tcp=80:${controlPort}`, '--node-port=30080']);

@@ -228,10 +228,11 @@ describe.each(runtimeNames)('%s', (name) => {
     );
     await eventually(() => expect(seen.opened).toBe(1));
     const { id } = await startPod('sleep 1000');
+    await eventually(() => expect(seen.changed).toContain(id));
     await node.kill();
     await node.start('--live-restore');
     await eventually(() => expect(seen.opened).toBe(2));
-    expect([seen.changed.includes(id), (await containerOf(id))?.state]).toEqual([true, 'running']);
+    expect((await containerOf(id))?.state).toBe('running');
     seen.changed = [];
     process.kill(await node.pidOf(id), 'SIGKILL');
     await eventually(() => expect(seen.changed).toContain(id));

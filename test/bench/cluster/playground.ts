@@ -9,6 +9,11 @@ const rounds = 5;
 const inNode = `const { startCluster } = await import('@wherry/standalone');
 await startCluster({ programs: true, nodes: 3 });
 process.exit();`;
+const timeWhenReady = `new Promise((resolve, reject) => setInterval(() => {
+  const hasPrompt = document.querySelector('.xterm-rows')?.textContent.includes('$');
+  if (hasPrompt && frames[0]?.document.querySelector('[data-node]')) resolve(performance.now());
+  if (performance.now() > 120_000) reject(new Error('the playground did not start'));
+}, 10))`;
 
 /** Measures the time until the playground shows its prompt and its nodes, beside the same cluster in Node. */
 export async function playground(): Promise<Table> {
@@ -24,12 +29,7 @@ export async function playground(): Promise<Table> {
     page.on('request', (request) => request.url().startsWith(server.url) && urls.add(request.url()));
     for (const samples of [first, reloads]) {
       await (samples === first ? page.goto(`${server.url}index.html#/picture`) : page.reload());
-      const readyMs = await page.waitForFunction(() => {
-        const { document, 0: frame } = globalThis as any;
-        const hasPrompt = document.querySelector('.xterm-rows')?.textContent.includes('$');
-        return hasPrompt && frame?.document.querySelector('[data-node]') && performance.now();
-      });
-      samples.push(await readyMs.jsonValue());
+      samples.push(await page.evaluate<number>(timeWhenReady));
     }
   }
   const sizes = [...urls].map((url) => gzipSync(readFileSync(url.replace(server.url, `${server.folder}/`))).length);

@@ -11,11 +11,11 @@ export interface Host {
   /** The window whose address names the view, and the text before the path of a view in a link. */
   readonly window: Window;
   readonly linkPrefix: string;
-  /** The file of a further exercise. */
+  /** The YAML of an exercise that came with a link. */
   readonly extraExercise?: string | undefined;
 }
 
-/** By default, the host is the dashboard's server. */
+/** The page uses the dashboard's server, unless the playground replaces this host. */
 export let host: Host = {
   fetch: (url, init) => fetch(url, init),
   openSocket: (url, protocols) => new WebSocket(url, protocols),

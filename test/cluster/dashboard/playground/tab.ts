@@ -1,11 +1,4 @@
-import {
-  firefox,
-  type Browser,
-  type BrowserContext,
-  type BrowserContextOptions,
-  type Frame,
-  type Page,
-} from 'playwright-core';
+import { firefox, type Browser, type BrowserContext, type Frame, type Page } from 'playwright-core';
 import { afterAll, expect, onTestFinished } from 'vitest';
 import { startBrowser } from '../../../harness/open-page.ts';
 import { eventually, waitMs } from '../../../harness/wait.ts';
@@ -22,9 +15,9 @@ export function startFirefox(firefoxUserPrefs = {}): Promise<Browser> {
 }
 
 /** Opens the playground in a new profile. */
-export async function openTab(fragment = '#/', options: BrowserContextOptions = {}): Promise<Tab> {
+export async function openTab(fragment = '#/'): Promise<Tab> {
   browser ??= await (isFirefox ? startFirefox() : startBrowser());
-  const context = await browser.newContext({ viewport: { width: 1440, height: 850 }, ...options });
+  const context = await browser.newContext({ viewport: { width: 1440, height: 850 } });
   onTestFinished(() => context.close());
   return Tab.open(context, fragment);
 }

@@ -36,7 +36,7 @@ export interface SchedulerWithInformers {
 export async function createScheduler(options: CreateSchedulerOptions): Promise<SchedulerWithInformers> {
   const { client, configuration, metrics, log, clock } = options;
   const write = createSchedulerWriter(client, clock);
-  const storage = new ClusterStorage(client, log);
+  const storage = new ClusterStorage(client, log, clock);
   const state = new ClusterState();
   const files: RunningPluginFile[] = [];
   const stopFiles = async (): Promise<void> => void (await Promise.all(files.map((file) => file.stop())));
@@ -58,6 +58,7 @@ export async function createScheduler(options: CreateSchedulerOptions): Promise<
     const scheduler: Scheduler = new Scheduler({
       profiles,
       state,
+      storage,
       write,
       recorder,
       metrics: createSchedulerMetrics(metrics, () => scheduler.queue.counts),

@@ -23,6 +23,8 @@ export interface SchedulerOptions {
   readonly profiles: Profiles;
   /** The nodes, pods and other objects that the scheduler knows. By default, there are none. */
   readonly state?: ClusterState | undefined;
+  /** Counts the pods that wait for their volumes. */
+  readonly storage?: { readonly waitingPods: number };
   readonly write: SchedulerWriter;
   readonly recorder: Pick<EventRecorder, 'event'>;
   readonly metrics: SchedulerMetrics;
@@ -99,7 +101,9 @@ export class Scheduler {
   /** Whether no pod can be scheduled now and no write is running. */
   get isIdle(): boolean {
     const isWaiting = [...this.#slots.values()].some((slots) => !slots.isIdle);
-    return !this.#scheduled && !isWaiting && this.#writes.size === 0 && this.queue.counts.active === 0;
+    // A volume may never come, so a test clock must not wait for it.
+    const isWriting = this.#writes.size > (this.#options.storage?.waitingPods ?? 0);
+    return !this.#scheduled && !isWaiting && !isWriting && this.queue.counts.active === 0;
   }
 
   #flushLater(): void {

@@ -8,11 +8,14 @@ import {
   type PersistentVolume,
   type PersistentVolumeClaim,
 } from '@wherry/api';
-import { keyOf, type RestClient } from '@wherry/client';
+import { keyOf, type Clock, type RestClient } from '@wherry/client';
 import { reaches, type VolumeStorage, type VolumeAssignments } from '../plugins/volume-binding.ts';
 
 /** The cached claims and volumes, with a notification after each change. */
 export interface WatchedVolumeStorage extends Pick<VolumeStorage, 'claim' | 'volume'> {
+  readonly clock: Clock;
+  /** The number of pods whose requests are written, and that only wait for their claims to be bound. */
+  waitingPods: number;
   /** Calls the listener after each change. @returns a function that removes the listener */
   onChange(listener: () => void): () => void;
 }
@@ -104,14 +107,16 @@ async function until(
   };
   const abort = (): void => done.reject(signal.reason);
   const expire = (): void => done.reject(new Error('binding volumes: timed out waiting for the condition'));
-  const timer = setTimeout(expire, timeoutMs);
+  const timer = storage.clock.after(timeoutMs, expire);
   const end = storage.onChange(check);
   signal.addEventListener('abort', abort, { once: true });
+  storage.waitingPods++;
   try {
     check();
     await done.promise;
   } finally {
-    clearTimeout(timer);
+    storage.waitingPods--;
+    timer.cancel();
     end();
     signal.removeEventListener('abort', abort);
   }

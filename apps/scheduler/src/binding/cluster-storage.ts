@@ -18,13 +18,15 @@ import {
   type StorageClass,
   type VolumeAttachment,
 } from '@wherry/api';
-import { Informer, keyOf, type Indexers, type RestClient } from '@wherry/client';
+import { Informer, keyOf, systemClock, type Clock, type Indexers, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
-import { bindVolumes } from './bind-volumes.ts';
+import { bindVolumes, type WatchedVolumeStorage } from './bind-volumes.ts';
 import type { VolumeStorage, VolumeAssignments } from '../plugins/volume-binding.ts';
 
 /** Caches the claims, volumes and storage classes of the cluster, and the objects of its CSI drivers. */
-export class ClusterStorage implements VolumeStorage {
+export class ClusterStorage implements VolumeStorage, WatchedVolumeStorage {
+  readonly clock: Clock;
+  waitingPods = 0;
   readonly #client: RestClient;
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #volumes: Informer<PersistentVolume>;
@@ -35,7 +37,8 @@ export class ClusterStorage implements VolumeStorage {
   readonly #attachments: Informer<VolumeAttachment>;
   readonly #listeners = new Set<(claim?: string) => void>();
 
-  constructor(client: RestClient, log: Logger) {
+  constructor(client: RestClient, log: Logger, clock: Clock = systemClock) {
+    this.clock = clock;
     this.#client = client;
     const onError = (error: unknown, delayMs: number): void => log.warn({ err: error, delayMs }, 'watch failed');
     const notify = (claim?: string): void => {

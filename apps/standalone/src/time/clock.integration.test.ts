@@ -6,8 +6,10 @@ import {
   isPodReady,
   jobs,
   nodes,
+  persistentVolumeClaims,
   pods,
   serviceAccounts,
+  storageClasses,
   type PodSpec,
 } from '@wherry/api';
 import { LeaderElector, RestClient } from '@wherry/client';
@@ -138,4 +140,24 @@ test('an operator that uses the cluster clock elects a new leader when the Lease
   await second.leads;
   stop.abort();
   await Promise.all([first.running, second.running]);
+});
+
+test('a pod waits ten minutes for a volume that nobody creates', async () => {
+  const { client, clock } = cluster;
+  const name = 'no-driver';
+  await client
+    .resource(storageClasses)
+    .create({ metadata: { name }, provisioner: 'example.com/disk', volumeBindingMode: 'WaitForFirstConsumer' });
+  await client.resource(persistentVolumeClaims).create({
+    metadata: { name, namespace },
+    spec: { storageClassName: name, accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
+  });
+  const { spec } = template({ volumes: [{ name, persistentVolumeClaim: { claimName: name } }] });
+  await client.resource(pods).create({ metadata: { name, namespace }, spec });
+  const statusAfter = async (minutes: number): Promise<string> => {
+    await clock.advance(minutes * 60_000);
+    return JSON.stringify((await client.resource(pods).get(name, { namespace })).status);
+  };
+  expect(await statusAfter(5)).not.toContain('timed out');
+  expect(await statusAfter(6)).toContain('binding volumes: timed out');
 });

@@ -330,7 +330,7 @@ test('an add-on that does not become ready is reported with the reason of its po
     .resource(pods)
     .patch('cluster-dns-1', { status: { containerStatuses } }, { type: 'merge', subresource: 'status', ...inSystem });
   const reason = `pod kube-system/cluster-dns-1: ErrImageNeverPull: ${waiting.message}`;
-  expect(await wherry('addon', 'enable', 'dns')).toEqual({
+  expect(await wherry('addon', 'enable', 'dns', '--timeout=1s')).toEqual({
     code: 1,
     out: '',
     err: `error: add-on dns is enabled, but not ready: ${reason}\n`,

@@ -1,6 +1,6 @@
 import type { Deployment, Pod } from '@wherry/api';
-import { expect, test } from 'vitest';
-import { podProblem, workloadStatus } from './workload-status.ts';
+import { expect, test, vi } from 'vitest';
+import { podProblem, waitForWorkloads, workloadStatus } from './workload-status.ts';
 
 function pod(waiting: { reason: string; message?: string } | undefined, conditions: object[] = []): Pod {
   const containerStatuses = waiting === undefined ? [] : [{ name: 'main', state: { waiting } }];
@@ -52,4 +52,17 @@ test('an old pod that is ready does not hide that the new one has no image', () 
     isDone: true,
     problem: undefined,
   });
+});
+
+test('a missing image ends the wait early, but not before the kubelet has looked for it again', async () => {
+  let nowMs = 0;
+  using _clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  const waitForPodReadyAt = (readyMs: number): Promise<void> => {
+    const status = { observedGeneration: 2, replicas: 1, updatedReplicas: 1 };
+    const get = async () => deployment({ ...status, availableReplicas: (nowMs += 15_000) < readyMs ? 0 : 1 });
+    const list = async () => ({ items: [pod({ reason: 'ErrImageNeverPull' })] });
+    return waitForWorkloads({ resource: () => ({ get, list }) } as never, [deployment({})], { timeoutMs: 600_000 });
+  };
+  await waitForPodReadyAt(30_000);
+  await expect(waitForPodReadyAt(300_000)).rejects.toThrow('ErrImageNeverPull');
 });

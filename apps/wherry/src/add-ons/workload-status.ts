@@ -9,6 +9,8 @@ import { readGatewayProblem } from './gateway/gateway-status.ts';
 import { readManifest } from './manifest.ts';
 
 const pollMs = 250;
+/** The status of a pod may be older than an image that was just built. The kubelet looks again every 10 seconds. */
+const staleStatusMs = 30_000;
 
 /** State of a Deployment or DaemonSet of an add-on. */
 export interface WorkloadStatus {
@@ -108,18 +110,19 @@ export function waitForAddOn(client: RestClient, name: string, limits: WaitLimit
 
 /**
  * Waits until all pods of a manifest are ready, and its Gateway is programmed.
- * @throws {Error} after the time limit, or as soon as a pod has a problem that only a user can solve
+ * @throws {Error} after the time limit, or earlier if a pod has a problem that only a user can solve
  */
 export async function waitForWorkloads(
   client: RestClient,
   manifest: readonly KubeObject[],
   { timeoutMs, signal }: WaitLimits,
 ): Promise<void> {
+  const trustsStatusMs = performance.now() + staleStatusMs;
   let problem: PodProblem | undefined;
   const isReady = async (): Promise<boolean> => {
     const pending = (await readWorkloadStatuses(client, manifest)).filter(({ isDone }) => !isDone);
     problem = pending.map((workload) => workload.problem).find((one) => one !== undefined);
-    if (problem?.isLasting === true) throw new Error(problem.message);
+    if (problem?.isLasting === true && performance.now() > trustsStatusMs) throw new Error(problem.message);
     if (pending.length > 0) return false;
     const message = await readGatewayProblem(client, manifest);
     if (message !== undefined) problem = { message, isLasting: false };

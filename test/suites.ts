@@ -116,7 +116,7 @@ export const suites: readonly Suite[] = [
   row('why-workloads', 'all', 8, 'test/cluster/why/!(*.integration).test.ts', ['packages/diagnosis'], { withoutRoot, programs: ['kubectl-1.36'] }),
   row('why-repairs', 'all', 5, 'test/cluster/why/repairs/faults.test.ts', ['packages/diagnosis'], { withoutRoot, programs: ['kubectl-1.36'] }),
   row('why-upstream', 'soak', 2, 'test/cluster/why/real/upstream.test.ts', [], { programs: ['kube-apiserver'] }),
-  row('monitoring', 'all', 2, 'test/cluster/monitoring/*.test.ts', ['{apps/kubelet,packages/daemon}/src/metrics', 'apps/kubelet/src/stats'], { ...oneHost, programs: ['prometheus', 'rsyslogd:rsyslog'] }),
+  row('monitoring', 'all', 2, 'test/cluster/monitoring/*.test.ts', ['{apps/kubelet,packages/daemon}/src/metrics', 'apps/kubelet/src/{stats,runtime/docker/settings}'], { ...oneHost, programs: ['prometheus', 'rsyslogd:rsyslog'] }),
   row('autoscaler', 'all', 5, 'test/cluster/autoscaler/*.test.ts', ['apps/vertical-pod-autoscaler']),
   row('check-operator', 'all', 14, 'test/cluster/check-operator/!(*.integration).test.ts', ['apps/standalone', 'apps/apiserver/src/pipeline', wherry('commands/launch'), 'docs/checking-operators{,.md}'], { withoutRoot, programs: [python('kubernetes', 'kubernetes')] }),
   row('tracing', 'all', 2, 'test/cluster/tracing/*.test.ts', ['{packages,apps/apiserver/src}/tracing'], { programs: ['otlp-proto', 'protoc:protobuf-compiler', python('grpc', 'grpcio'), python('google/protobuf', 'protobuf')] }),

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
 import type { Pod } from '@wherry/api';
 import { ConcurrencyLimit } from '@wherry/basics';
@@ -38,7 +37,6 @@ import {
 } from './settings/container-config.ts';
 import { type ImageAccounts, needsImageAccounts, determineContainerGroups } from './settings/container-groups.ts';
 import { dockerName, ownerFilter } from './settings/names.ts';
-import { withoutDockerNetwork } from './settings/sandbox-network.ts';
 import { checkAppArmorProfile, readSeccompProfile } from './settings/security-options.ts';
 import { execInContainer } from './streams/exec-sync.ts';
 import { execWithStreams, attach } from './streams/exec.ts';
@@ -98,8 +96,7 @@ class DockerRuntime implements ContainerRuntime {
   }
 
   async createSandbox(config: SandboxConfig): Promise<string> {
-    const usual = createSandboxConfig(this.#options.owner, this.info.sandboxImage, config, this.#options.limits);
-    const settings = withoutDockerNetwork(usual, this.info.version, existsSync('/proc/sys/net/ipv6'));
+    const settings = createSandboxConfig(this.#options.owner, this.info.sandboxImage, config, this.#options.limits);
     try {
       return await this.#create(settings);
     } catch (error) {

@@ -38,7 +38,7 @@ export function parseEngineFeatures(info: EngineInfo, sandboxImage: string): Run
   };
 }
 
-export function isAtLeast(version: string | undefined, major: number, minor: number): boolean {
+function isAtLeast(version: string | undefined, major: number, minor: number): boolean {
   const [, foundMajor = 0, foundMinor = 0] = (/^(\d+)\.(\d+)/.exec(version ?? '') ?? []).map(Number);
   return foundMajor > major || (foundMajor === major && foundMinor >= minor);
 }

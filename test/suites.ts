@@ -109,7 +109,7 @@ export const suites: readonly Suite[] = [
   row('dashboard-views', 'all', 11, 'test/cluster/dashboard/!(objects|real-cluster).test.ts', ['apps/{dashboard,standalone}'], { ...inBrowser, withoutRoot }),
   row('dashboard-real', 'all', 6, 'test/cluster/dashboard/real-cluster.test.ts', ['apps/dashboard'], inBrowser),
   row('playground', 'core', 1, 'test/cluster/dashboard/playground/basics.test.ts', ['apps/{playground,dashboard,standalone}'], inTab),
-  row('playground-views', 'all', 5, 'test/cluster/dashboard/playground/!(basics).test.ts', ['apps/{playground,dashboard,standalone}'], inTab),
+  row('playground-views', 'all', 3, 'test/cluster/dashboard/playground/!(basics).test.ts', ['apps/{playground,dashboard,standalone}'], inTab),
   row('playground-firefox', 'all', 6, 'test/cluster/dashboard/playground/*.test.ts', ['apps/playground'], { ...inTab, programs: ['python3', 'firefox:firefox-esr'], env: { WHERRY_BROWSER: 'firefox' } }),
   row('why', 'all', 6, 'test/cluster/why/real/!(upstream).test.ts', ['packages/diagnosis', wherry('commands/explain'), 'apps/standalone'], { ...oneHost, programs: ['helm'] }),
   row('why-collected', 'all', 2, 'test/cluster/why/collected/*.test.ts', ['packages/diagnosis'], { withoutRoot }),

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { internalError, serviceUnavailable, StatusError } from '@wherry/apimachinery';
+import { internalError, StatusError } from '@wherry/apimachinery';
 import type { Clock } from '@wherry/client';
 import type { MetricsApi } from '@wherry/metrics-server/api';
 import type { ClusterCredentials } from '../credentials.ts';
@@ -20,7 +20,7 @@ import { createMetricsApi } from './simulated-metrics.ts';
 export class NodeServer implements AsyncDisposable {
   readonly #resources = new AsyncDisposableStack();
   readonly #clock: Clock;
-  #source: { readonly state: SimulationState; readonly metrics: MetricsApi } | undefined;
+  readonly #source = Promise.withResolvers<{ readonly state: SimulationState; readonly metrics: MetricsApi }>();
   /** Serves exec, attach, port-forward and the proxies. */
   programs: Programs | undefined;
   port = 0;
@@ -62,7 +62,7 @@ export class NodeServer implements AsyncDisposable {
 
   /** Begins to answer. The apiserver needs the port before the nodes exist. */
   serve(state: SimulationState): void {
-    this.#source = { state, metrics: createMetricsApi(state, this.#clock) };
+    this.#source.resolve({ state, metrics: createMetricsApi(state, this.#clock) });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -70,10 +70,11 @@ export class NodeServer implements AsyncDisposable {
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    if (this.#source === undefined) throw serviceUnavailable('the simulated nodes have not started yet');
+    // An apiserver with stored data checks the metrics API at once. A refusal would delay the start until its next check.
+    const { state, metrics } = await this.#source.promise;
     const url = new URL(request.url ?? '/', 'https://node');
-    if (isForLog(request)) return sendLog(this.#source.state, url, response, this.#clock.epochMs());
-    const body = this.#source.metrics.answer(request.method ?? 'GET', url, request.headers.accept);
+    if (isForLog(request)) return sendLog(state, url, response, this.#clock.epochMs());
+    const body = metrics.answer(request.method ?? 'GET', url, request.headers.accept);
     response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   }
 }

@@ -124,5 +124,6 @@ test('reset leaves nothing in either mode', async () => {
   await cluster[Symbol.asyncDispose]();
   await Promise.all([second, third].map((host) => host.wherryOk(['reset', '--force'])));
   await first.wherryOk(['reset', '--force']);
-  expect(await Promise.all(hosts.all.map(tracesOf))).toEqual(untouched);
+  // The kernel removes the address of a load balancer a few seconds after its last renewal.
+  await eventually(async () => expect(await Promise.all(hosts.all.map(tracesOf))).toEqual(untouched));
 });

@@ -77,7 +77,8 @@ test('reset leaves nothing', async () => {
   await cluster[Symbol.asyncDispose]();
   await first.wherryOk(['backup', backupFile()]);
   for (const host of [third, second, first]) await host.wherryOk(['reset', '--force']);
-  expect(await Promise.all(hosts.all.map(tracesOf))).toEqual(untouched);
+  // The kernel removes the address of a load balancer a few seconds after its last renewal.
+  await eventually(async () => expect(await Promise.all(hosts.all.map(tracesOf))).toEqual(untouched));
 });
 
 test('a backup is restored on another host', async () => {

@@ -109,12 +109,15 @@ test('the limits of a pod follow a resize of its container in both directions', 
 });
 
 test('a container over its memory limit is OOMKilled, although its pod has the same limit', async () => {
-  const command = ['sh', '-c', 'text=x; while :; do text=$text$text; done'];
+  // containerd can miss a kill that comes before it has reported the start.
+  const command = ['sh', '-c', 'until [ -e /dev/shm/go ]; do sleep 1; done; text=x; while :; do text=$text$text; done'];
   const resources = { limits: { memory: '32Mi' } };
   await node.create('greedy', {
     restartPolicy: 'Never',
     containers: [{ name: 'app', image: node.image, command, resources }],
   });
+  await node.pod('greedy', isRunning);
+  await node.exec('greedy', ['sh', '-c', ': > /dev/shm/go']);
   await node.pod('greedy', ({ status }) => status?.containerStatuses?.[0]?.state?.terminated?.reason === 'OOMKilled');
   await remove('greedy');
 });

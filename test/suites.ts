@@ -126,7 +126,7 @@ export const suites: readonly Suite[] = [
   row('five-hosts', 'all', 14, 'test/hosts/five-hosts/*.test.ts', [daemons, 'apps/wherry']),
   row('life-cycle', 'all', 8, 'test/hosts/life-cycle/!(years|addresses).test.ts', [wherry('{life-cycle,commands,config,checks}')]),
   row('renewal', 'all', 9, 'test/hosts/life-cycle/{years,addresses}.test.ts', [wherry('{certs,host/network,life-cycle/maintenance}'), 'apps/kubelet/src/bootstrap', 'packages/pki'], { programs: ['faketime'] }),
-  row('keys', 'all', 5, 'test/hosts/keys/one-host.test.ts', [wherry('{certs,host/kubeconfigs,life-cycle/rotation}')], from(releasedCommits.at(-1)!)),
+  row('keys', 'all', 5, 'test/hosts/keys/one-host.test.ts', [wherry('{certs,host/kubeconfigs,life-cycle/rotation}')], from('bc815500')),
   row('keys-hosts', 'all', 15, 'test/hosts/keys/several-hosts.test.ts', [wherry('{certs,life-cycle}/rotation')], { programs: wireguard }),
   row('small-hosts', 'all', 5, 'test/hosts/small/*.test.ts', ['apps/kubelet/src/{eviction,garbage-collection,cgroups}'], { programs: disks }),
   row('recovery', 'all', 8, 'test/hosts/recovery/lost-majority.test.ts', [wherry('{store,life-cycle/restore}'), 'apps/wherry']),

@@ -27,7 +27,7 @@ runDaemon({
     const config = loadHostKubeconfig({ path: options.kubeconfig });
     const observe = requestMetrics(metrics);
     await using client = new RestClient({ ...config, userAgent: 'kube-controller-manager' }, { observe });
-    void followServers(client, { kubeconfig: options.kubeconfig, signal, log });
+    void followServers(client, { kubeconfig: options.kubeconfig, serversFile: options.apiserversFile, signal, log });
     const files = await readControllerFiles(options);
     // After another leader or a long pause, this process creates new controllers, because their state may be outdated.
     const wanted = () => selectControllers(createControllers(options, files), options.controllers);

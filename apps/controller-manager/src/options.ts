@@ -11,6 +11,7 @@ import {
 /** Flags with upstream's names and defaults. */
 export const flags = {
   kubeconfig: stringFlag('Path to a kubeconfig file with the address of the apiserver and the credentials for it'),
+  apiserversFile: stringFlag('File that keeps the current addresses of the apiservers, in place of --kubeconfig'),
   bindAddress: stringFlag('The IP address to listen on for --secure-port', '0.0.0.0'),
   securePort: integerFlag(
     'The port to serve /healthz, /livez, /readyz and /metrics on with HTTPS; 0 disables it',

@@ -15,6 +15,7 @@ import type { IpFamily } from './core/family.ts';
 /** The flags of kube-proxy. Names and defaults are the same as in upstream. */
 export const proxyFlags = {
   kubeconfig: stringFlag('Path to a kubeconfig file with the address of the apiserver and the credentials for it'),
+  apiserversFile: stringFlag('File that keeps the current addresses of the apiservers, in place of --kubeconfig'),
   hostnameOverride: stringFlag("Name of the node; defaults to the host's name"),
   clusterCidr: stringFlag(
     'CIDR range of pods, or one of each IP family with a comma between them; traffic to Services from other addresses is masqueraded',

@@ -25,6 +25,9 @@ export const kubeletFlags = {
     'Path to a kubeconfig file with the address of the apiserver and the credentials for it',
     '/etc/wherry/kubelet.kubeconfig',
   ),
+  fallbackApiserver: stringFlag(
+    'URL to try if no server of --kubeconfig answers, such as the virtual IP address of the API',
+  ),
   bootstrapKubeconfig: stringFlag(
     'Path to a kubeconfig file for requesting a client certificate, if the file in --kubeconfig does not exist or its certificate has expired; --kubeconfig is then written',
     '',
@@ -274,6 +277,8 @@ export type KubeletOptions = KubeletContext['flags'];
  * @throws {Error} with upstream's message for invalid values
  */
 export function checkKubeletFlags(options: FlagValues<typeof kubeletFlags>): void {
+  if (options.fallbackApiserver && URL.parse(options.fallbackApiserver)?.protocol !== 'https:')
+    throw new Error('--fallback-apiserver must be an https URL');
   const { imageGCHighThresholdPercent: high, imageGCLowThresholdPercent: low } = options;
   if (low >= high) {
     const names = 'imageGCLowThresholdPercent (--image-gc-low-threshold)';

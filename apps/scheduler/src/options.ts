@@ -3,6 +3,7 @@ import { booleanFlag, durationFlag, integerFlag, stringFlag, tracingFlags } from
 /** The flags of the scheduler, with upstream's names and defaults. */
 export const flags = {
   kubeconfig: stringFlag('Path to a kubeconfig file with the address of the apiserver and the credentials for it'),
+  apiserversFile: stringFlag('File that keeps the current addresses of the apiservers, in place of --kubeconfig'),
   master: stringFlag('URL of the apiserver; overrides the address in the kubeconfig'),
   bindAddress: stringFlag('The IP address to listen on for --secure-port', '0.0.0.0'),
   securePort: integerFlag(

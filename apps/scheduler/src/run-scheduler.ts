@@ -21,7 +21,7 @@ export async function runScheduler(context: DaemonContext<typeof table>): Promis
     requestLimit === undefined
       ? new RestClient(clientConfig(flags), clientOptions)
       : new ThrottledClient(clientConfig(flags), clientOptions, requestLimit);
-  void followServers(client, { kubeconfig: flags.kubeconfig, signal, log });
+  void followServers(client, { kubeconfig: flags.kubeconfig, serversFile: flags.apiserversFile, signal, log });
   await runSchedulerWith(context, client, configuration);
 }
 

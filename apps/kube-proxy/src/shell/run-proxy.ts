@@ -49,7 +49,15 @@ export async function runProxy(context: ProxyContext): Promise<void> {
   const userAgent = `kube-proxy/${context.version.gitVersion}`;
   const hooks = { observe: requestMetrics(context.metrics), verifyServer: requireSameCluster(nodeNameOf(flags)) };
   await using client = new RestClient({ ...clientConfig, userAgent }, hooks);
-  void followServers(client, { kubeconfig: flags.kubeconfig, signal, log });
+  // A control plane has an apiserver of its own, and may have to announce the address first.
+  const fallback = flags.apiEndpoint && !flags.localApiserver ? `https://${flags.apiEndpoint}` : undefined;
+  void followServers(client, {
+    kubeconfig: flags.kubeconfig,
+    serversFile: flags.apiserversFile,
+    fallback,
+    signal,
+    log,
+  });
 
   const metrics = new ProxyMetrics(context.metrics);
   const cluster = new ClusterView(client, {

@@ -62,7 +62,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   const certDir = options.certDir || `${options.rootDir}/pki`;
   const credentials = await openCredentials(context, nodeName, certDir);
   await using client = await openClient(context, credentials, local);
-  void followServers(client, { kubeconfig: options.kubeconfig, signal, log });
+  void followServers(client, { kubeconfig: options.kubeconfig, fallback: options.fallbackApiserver, signal, log });
   const recorder = new EventRecorder(client, 'kubelet', {
     host: nodeName,
     onError: (error) => log.warn({ err: error }, 'event not written'),

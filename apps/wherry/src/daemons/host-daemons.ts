@@ -7,7 +7,8 @@ import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost, type Compo
 import { proxyModeOf } from '../config/proxy-mode.ts';
 import { extraArgsOf } from '../config/settings.ts';
 import { resolvConfForPods } from '../host/network/resolv-conf.ts';
-import type { ClusterPaths } from '../host/paths.ts';
+import { apiserverListPath, type ClusterPaths } from '../host/paths.ts';
+import { daemonsWithApiserverList } from './apiserver-lists.ts';
 import {
   apiserverComponent,
   clientCaFlag,
@@ -46,11 +47,14 @@ export function hostDaemons(paths: ClusterPaths, host: Host): Component[] {
     ...members.map((member) => withRequiredStore(apiserverComponent(paths, settings, member))),
     ...replicas.map((_, index) => controllerManagerComponent(paths, settings, index)),
     ...replicas.map((_, index) => schedulerComponent(paths, index)),
-    kubeletComponent(paths, settings, [...kubeletFlags(paths, host), ...ruleFlags]),
+    kubeletComponent(paths, settings, [...kubeletFlags(paths, host), ...ruleFlags, ...fallbackFlags(host)]),
     kubeProxyComponent(paths, settings, announcementFlags(host)),
   ].map((component) => {
     const daemon = (component.app ?? component.name) as DaemonName;
-    const args = familiesOf(networking).includes(6) ? [...component.args, ipv6ListenFlags[daemon]] : component.args;
+    const args = [...component.args];
+    if (daemonsWithApiserverList(host).includes(daemon))
+      args.push(`--apiservers-file=${apiserverListPath(paths, daemon)}`);
+    if (familiesOf(networking).includes(6)) args.push(ipv6ListenFlags[daemon]);
     return { ...component, args: withExtraArgs(args, extraArgs[daemon]) };
   });
 }
@@ -92,6 +96,13 @@ function announcementFlags(host: Host): string[] {
     `--api-endpoint=${joinHostPort(address, apiPort)}`,
     ...controlPlanesOf(host).map(({ url }) => `--local-apiserver=${url}`),
   ];
+}
+
+/** A worker that was off while all control planes were replaced finds the new ones at the announced address. */
+function fallbackFlags({ role, cluster }: Host): string[] {
+  const address = announcedAddress(cluster);
+  if (role !== 'worker' || address === undefined) return [];
+  return [`--fallback-apiserver=https://${joinHostPort(address, apiPort)}`];
 }
 
 function kubeletFlags(paths: ClusterPaths, host: Host): string[] {

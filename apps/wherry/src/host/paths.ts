@@ -57,6 +57,11 @@ export function cgroupRootOf({ home }: Pick<ClusterPaths, 'home'>): string | und
   return home === defaultHome ? undefined : `/wherry_${createHash('sha256').update(home).digest('hex').slice(0, 8)}`;
 }
 
+/** Returns the file in which a daemon keeps the current apiservers. Its unit lets it write only to that folder. */
+export function apiserverListPath({ state }: Pick<ClusterPaths, 'state'>, daemon: string): string {
+  return join(state, daemon, 'apiservers.json');
+}
+
 /** Returns a `wherry` command for the user to run, with the --home of this cluster if it has one. */
 export function commandFor({ home }: Pick<ClusterPaths, 'home'>, args: string): string {
   return home === defaultHome ? `wherry ${args}` : `wherry ${args} --home=${shellWord(home)}`;

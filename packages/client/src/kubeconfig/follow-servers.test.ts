@@ -1,12 +1,13 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../../../test/harness/wait.ts';
 import { sendJson, startFakeServer } from '../testing/fake-server.ts';
-import { followServers, nextServers } from './follow-servers.ts';
+import { followServers, type FollowServersOptions, nextServers } from './follow-servers.ts';
 import { clusterEntryOf } from './kubeconfig-file.ts';
 import { RestClient } from '../rest/rest-client.ts';
+import { readServerList, writeServerList } from './server-list.ts';
 
 const silent = { info: () => undefined, debug: () => undefined };
 
@@ -90,4 +91,56 @@ test('stays on a working server that is no longer announced, and later fails ove
   await first.close();
   expect(await read()).toEqual({ from: 'b' });
   expect(() => client.useServers(['ftp://x'])).toThrow('is not an http or https URL');
+});
+
+const gone = 'https://127.0.0.1:1';
+
+/** Starts a cluster that announces only its own server, and a client whose kubeconfig has only a server that is gone. */
+async function startWithOutdatedKubeconfig() {
+  const server = await startFakeServer((_request, response) => {
+    const kubeconfig = JSON.stringify({ clusters: [{ name: '', cluster: clusterEntryOf([url]) }] });
+    sendJson(response, 200, { data: { kubeconfig } });
+  });
+  const url: string = server.config.servers[0]!;
+  const client = new RestClient({ ...server.config, servers: [gone] });
+  const folder = mkdtempSync(join(tmpdir(), 'wherry-servers-'));
+  const serversFile = join(folder, 'apiservers.json');
+  const follow = (options: Partial<FollowServersOptions> = {}): void => {
+    const stop = new AbortController();
+    const following = followServers(client, { serversFile, signal: stop.signal, log: silent, periodMs: 5, ...options });
+    onTestFinished(async () => {
+      stop.abort();
+      await following;
+      client.close();
+      await server.close();
+      rmSync(folder, { recursive: true });
+    });
+  };
+  return { url, client, serversFile, follow };
+}
+
+test('starts with the saved list, and saves changes there', async () => {
+  const { url, client, serversFile, follow } = await startWithOutdatedKubeconfig();
+  writeServerList(serversFile, [url, 'https://127.0.0.1:2']);
+  follow();
+  expect(client.servers).toContain(url);
+  await eventually(() => expect(readServerList(serversFile)).toEqual([gone, url]));
+});
+
+test.each(['', '{"version":1,"serv', 'null', '{"version":1,"servers":["x"]}'])(
+  'ignores the damaged list %j, and uses a restored one without a restart',
+  async (text) => {
+    const { url, client, serversFile, follow } = await startWithOutdatedKubeconfig();
+    writeFileSync(serversFile, text);
+    follow();
+    expect(client.servers).toEqual([gone]);
+    writeServerList(serversFile, [url]);
+    await eventually(() => expect(client.servers).toEqual([gone, url]));
+  },
+);
+
+test('finds the current servers through the fallback', async () => {
+  const { url, serversFile, follow } = await startWithOutdatedKubeconfig();
+  follow({ fallback: url });
+  await eventually(() => expect(readServerList(serversFile)).toEqual([gone, url]));
 });

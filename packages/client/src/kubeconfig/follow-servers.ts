@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { readTextFile, writeFileAtomically } from '@wherry/basics';
 import { clusterEntryOf, clusterServers, parseKubeconfig, type KubeconfigFile } from './kubeconfig-file.ts';
 import { RestClient } from '../rest/rest-client.ts';
+import { readServerList, writeServerList } from './server-list.ts';
 
 export interface FollowServersOptions {
   /**
@@ -9,6 +11,10 @@ export interface FollowServersOptions {
    * are not changed, because users edit them.
    */
   readonly kubeconfig?: string | undefined;
+  /** File that keeps the addresses for the next start, in place of the kubeconfig. */
+  readonly serversFile?: string | undefined;
+  /** An address that is tried last and never changes, such as a virtual IP address of the API. */
+  readonly fallback?: string | undefined;
   readonly signal: AbortSignal;
   readonly log: { info(fields: object, message: string): void; debug(fields: object, message: string): void };
   /** Interval between updates, varied by 25 % to spread the requests of many clients. Default: one minute. */
@@ -29,29 +35,74 @@ export async function followServers(client: RestClient, options: FollowServersOp
   const { signal, log, periodMs = defaultPeriodMs, random = Math.random } = options;
   // Without a CA the connection is not verified, and an attacker could supply the addresses.
   if (client.config.ca === undefined || client.config.insecureSkipTlsVerify === true) return;
-  /** Addresses that are not in the kubeconfig yet. */
-  let unsaved: readonly string[] | undefined;
+  const follower = new ServerFollower(client, options);
+  follower.addSavedServers();
   while (!signal.aborted) {
-    // sleep() rejects only if the signal aborts.
-    await sleep(periodMs * (0.75 + random() / 2), undefined, { signal, ref: false }).catch(() => undefined);
-    if (signal.aborted) return;
     try {
-      const servers = nextServers(client.servers, await fetchAnnouncedServers(client, signal));
-      if (servers !== undefined) {
-        client.useServers(servers);
-        log.info({ servers }, 'servers changed');
-        unsaved = servers;
-      }
+      follower.useAnnounced(await fetchAnnouncedServers(client, signal));
     } catch (error) {
       log.debug({ err: error }, 'cannot update the list of servers');
+      // `wherry maintain` may have restored a lost file.
+      follower.addSavedServers();
     }
-    if (unsaved === undefined || options.kubeconfig === undefined) continue;
-    try {
-      await updateKubeconfig(options.kubeconfig, unsaved);
-      unsaved = undefined;
-    } catch (error) {
-      log.info({ err: error, file: options.kubeconfig }, 'kubeconfig not updated, trying again');
+    await follower.save().catch((error: unknown) => log.info({ err: error }, 'servers not saved, trying again'));
+    // sleep() rejects only if the signal aborts.
+    await sleep(periodMs * (0.75 + random() / 2), undefined, { signal, ref: false }).catch(() => undefined);
+  }
+}
+
+/** Keeps the addresses of a client equal to those in its file. */
+class ServerFollower {
+  readonly #client: RestClient;
+  readonly #options: FollowServersOptions;
+  /** The client's addresses without the fallback. */
+  #servers: readonly string[];
+  /** Whether the cluster has confirmed the addresses. Others are never saved. */
+  #isConfirmed = false;
+  #inKubeconfig: readonly string[];
+
+  constructor(client: RestClient, options: FollowServersOptions) {
+    this.#client = client;
+    this.#options = options;
+    this.#servers = client.servers;
+    this.#inKubeconfig = client.servers;
+    this.#use(client.servers);
+  }
+
+  addSavedServers(): void {
+    const { serversFile, log } = this.#options;
+    if (!serversFile) return;
+    const saved = readServerList(serversFile);
+    if (saved === 'damaged') log.info({ path: serversFile }, 'damaged list of servers ignored');
+    if (typeof saved === 'string') return;
+    const servers = nextServers(this.#servers, [...saved, ...this.#servers]);
+    if (servers !== undefined) this.#use(servers);
+  }
+
+  useAnnounced(announced: readonly string[]): void {
+    const servers = nextServers(this.#servers, announced);
+    if (servers !== undefined) {
+      this.#use(servers);
+      this.#options.log.info({ servers }, 'servers changed');
     }
+    this.#isConfirmed = true;
+  }
+
+  async save(): Promise<void> {
+    const { serversFile, kubeconfig } = this.#options;
+    if (!this.#isConfirmed) return;
+    if (serversFile) {
+      if (!isDeepStrictEqual(readServerList(serversFile), this.#servers)) writeServerList(serversFile, this.#servers);
+    } else if (kubeconfig && !isDeepStrictEqual(this.#inKubeconfig, this.#servers)) {
+      await updateKubeconfig(kubeconfig, this.#servers);
+      this.#inKubeconfig = this.#servers;
+    }
+  }
+
+  #use(servers: readonly string[]): void {
+    const { fallback } = this.#options;
+    this.#client.useServers(fallback ? [...new Set([...servers, fallback])] : servers);
+    this.#servers = servers;
   }
 }
 

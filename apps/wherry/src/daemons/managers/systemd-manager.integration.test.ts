@@ -4,9 +4,11 @@ import { join } from 'node:path';
 import { deployFilePath } from '@wherry/bundle/program-path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { damageCases, damages, readTree } from '../../../../../test/harness/file-damage.ts';
-import type { Component } from '../../config/host.ts';
+import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import type { Component, Host } from '../../config/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { hostDaemon } from '../host-daemons.ts';
 import type { DaemonManager } from './daemon-manager.ts';
 import { systemdManager, unitName, unitText } from './systemd-manager.ts';
 import { renderUnit } from './systemd-unit.ts';
@@ -41,7 +43,7 @@ function parseUnit(text: string): Map<string, Map<string, string[]>> {
       continue;
     }
     const [, key, value] = /^(\w+)=(.*)$/.exec(line) ?? expect.fail(`not a line of a unit: ${line}`);
-    section?.set(key!, [...(section.get(key!) ?? []), value!]);
+    section?.set(key!, [...(section.get(key!) ?? []), value!.trim()]);
   }
   return sections;
 }
@@ -72,7 +74,8 @@ describe('the systemd units', () => {
     // V8 needs memory that is writable and executable.
     expect(service.has('MemoryDenyWriteExecute')).toBe(false);
     // systemd combines repeated keys, so a repetition is probably a mistake.
-    for (const [key, values] of service) if (key !== 'Environment') expect(values, key).toHaveLength(1);
+    for (const [key, values] of service)
+      if (!['Environment', 'ExecStartPre'].includes(key)) expect(values, key).toHaveLength(1);
   });
 
   test.each(['apiserver', 'controller-manager', 'scheduler'])('of the %s has no root capabilities', (app) => {
@@ -80,7 +83,6 @@ describe('the systemd units', () => {
     expect(service?.get('CapabilityBoundingSet')).toEqual(['']);
     expect(service?.get('ProtectSystem')).toEqual(['strict']);
     expect(service?.get('PrivateTmp')).toEqual(['yes']);
-    expect(service?.get('ReadWritePaths')).toEqual(app === 'apiserver' ? ['/var/lib/wherry'] : undefined);
   });
 
   test("of the kubelet uses the host's mount namespace, because Docker must see its volumes", () => {
@@ -95,7 +97,6 @@ describe('the systemd units', () => {
     const own = clusterPaths('/root/my cluster');
     const service = parseUnit(textOf('apiserver', own)).get('Service');
     expect(service?.get('ProtectHome')).toEqual(['no']);
-    expect(service?.get('ReadWritePaths')).toEqual(['"/root/my cluster/state"']);
   });
 
   test.each([
@@ -111,18 +112,49 @@ describe('the systemd units', () => {
     }
   });
 
-  test("create the folders of the apiserver's audit log and backups at each start, and allow it to write there", () => {
-    const flags = ['--audit-log-path=/var/log/wherry/audit/apiserver.log', '--backup-dir=/mnt/a b'];
-    const service = parseUnit(textOf('apiserver', clusterPaths(), ['/bin/node', 'main.ts', ...flags])).get('Service');
-    expect(service?.get('ExecStartPre')).toEqual(['-+mkdir -p /var/lib/wherry "/mnt/a b" /var/log/wherry/audit']);
-    expect(service?.get('ReadWritePaths')).toEqual(['/var/lib/wherry "-/mnt/a b" -/var/log/wherry/audit']);
+  /** Returns a setting of the unit that a control plane gets for a daemon. */
+  function settingOf(app: string, key: string, ...flags: string[]): string | undefined {
+    const cluster = defaultClusterConfiguration();
+    const host = { role: 'control-plane', nodeName: 'a', nodeIp: '192.0.2.1', cluster } as Host;
+    const command = ['/bin/node', 'main.ts', ...hostDaemon(clusterPaths(), host, app).args, ...flags];
+    return parseUnit(textOf(app, clusterPaths(), command))
+      .get('Service')
+      ?.get(key)
+      ?.join(' ');
+  }
+
+  test.each([
+    ['apiserver', '-/var/lib/wherry/apiserver -/var/log/wherry/audit'],
+    ['controller-manager', '-/var/lib/wherry/controller-manager'],
+    ['scheduler', '-/var/lib/wherry/scheduler'],
+    ['kube-proxy', '-/run/xtables.lock -/var/lib/wherry/kube-proxy'],
+  ])('let the %s write only its own state and logs', (app, writable) => {
+    expect(settingOf(app, 'ReadWritePaths')).toBe(writable);
+    expect(settingOf(app, 'ReadWritePaths', '--log-file=/logs/a')).toBe(`${writable} -/logs`);
+    expect(settingOf(app, 'ExecStartPre', '--log-file=/logs/a')).toMatch(/mkdir -p .* \/logs/);
+    writeFileSync(join(home, 'flags.yaml'), 'logFile: /logs/a');
+    expect(settingOf(app, 'ReadWritePaths', `--config=${home}/flags.yaml`)).toBe(`${writable} -/logs`);
+  });
+
+  test('let the apiserver write backups, but create no folder in place of a missing disk', () => {
+    const flags = ['--backup-interval=1h', '--backup-dir=/mnt/a b'];
+    expect(settingOf('apiserver', 'ReadWritePaths', ...flags)).toContain('"-/mnt/a b"');
+    expect(settingOf('apiserver', 'ExecStartPre', ...flags)).not.toContain('/mnt');
+    expect(settingOf('apiserver', 'ExecStartPre', '--backup-interval=1h')).toContain('/var/lib/wherry/backups');
+  });
+
+  test.each([
+    ['kubelet', 'grow a mounted ext4', 'CAP_SYS_RESOURCE', []],
+    ['kubelet', 'mount an NFS export', 'CAP_NET_BIND_SERVICE', []],
+    ['kube-proxy', 'serve health checks on low node ports', 'CAP_NET_BIND_SERVICE', []],
+    ['scheduler', 'listen on a low port', 'CAP_NET_BIND_SERVICE', ['--secure-port=443']],
+  ])('let the %s %s', (app, _, capability, flags) => {
+    expect(settingOf(app, 'CapabilityBoundingSet', ...flags)).toContain(capability);
   });
 
   test('quote characters with a special meaning for systemd', () => {
     const facts = {
       home: '/h%',
-      state: '/s',
-      outputFolders: [],
       command: ['/bin/node', '--a=$HOME', '--b=x y', '--c=50%', String.raw`--d="q"\ `],
       environment: { A: 'b c' },
     };

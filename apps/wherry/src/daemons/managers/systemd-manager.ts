@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { runProgram, writeFileAtomicallySync } from '@wherry/basics';
 import { deployFilePath } from '@wherry/bundle/program-path';
 import type { Damage } from '../../host/files/record-file.ts';
@@ -134,7 +134,7 @@ function maintenanceTimer(
 
 function maintenanceUnits(paths: ClusterPaths): [service: Unit, timer: Unit] {
   const command = wherryCommandLine(paths, 'maintain');
-  const facts = { home: paths.home, state: paths.state, outputFolders: [], command, environment: {} };
+  const facts = { home: paths.home, command, environment: {} };
   const unit = (kind: 'service' | 'timer'): Unit => ({
     name: unitName(paths, 'maintenance').replace(/service$/, kind),
     text: renderUnit(readFileSync(join(deployFilePath('systemd'), `maintenance.${kind}`), 'utf8'), facts),
@@ -201,22 +201,9 @@ export function unitText(paths: ClusterPaths, service: ServiceFile): string {
   const { app, command } = service;
   return renderUnit(readFileSync(join(deployFilePath('systemd'), `${app}.service`), 'utf8'), {
     home: paths.home,
-    state: paths.state,
-    outputFolders: outputFolders(paths, service),
     command,
     environment: daemonEnvironment(command),
   });
-}
-
-/** Returns the folders outside of the state folder that the daemon writes to: scheduled backups and the audit log. */
-function outputFolders({ state }: ClusterPaths, { command }: ServiceFile): string[] {
-  const valueOf = (name: string): string | undefined => {
-    const flag = `--${name}=`;
-    return command.findLast((arg) => arg.startsWith(flag))?.slice(flag.length);
-  };
-  const log = valueOf('audit-log-path') || '-';
-  const folders = [valueOf('backup-dir') ?? state, log === '-' ? state : dirname(log)];
-  return [...new Set(folders)].filter((folder) => folder !== state && !folder.startsWith(`${state}/`));
 }
 
 function serviceState({ name, command, health }: ServiceFile, unit: Record<string, string>): DaemonState {

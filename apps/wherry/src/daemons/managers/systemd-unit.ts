@@ -1,9 +1,7 @@
+import { daemonNeeds } from './daemon-needs.ts';
+
 export interface UnitFacts {
   home: string;
-  /** Folder of the store. */
-  state: string;
-  /** Further folders to which the daemon writes. It also starts if they cannot be created. */
-  outputFolders: readonly string[];
   command: readonly string[];
   environment: Readonly<Record<string, string>>;
 }
@@ -13,13 +11,14 @@ const homeFolders = /^\/(home|root|run\/user|var\/home|var\/roothome)(\/|$)/;
 /** Folders that PrivateTmp hides. */
 const temporaryFolders = /^(\/var)?\/tmp(\/|$)/;
 /** With CRI-O, the kubelet runs podman, which unpacks images in a mount namespace. These lines add to earlier ones. */
-const podmanPermissions =
-  'CapabilityBoundingSet=CAP_SYS_CHROOT CAP_MKNOD CAP_SETFCAP CAP_SYS_RESOURCE\nRestrictNamespaces=mnt';
+const podmanPermissions = 'CapabilityBoundingSet=CAP_SYS_CHROOT CAP_MKNOD CAP_SETFCAP\nRestrictNamespaces=mnt';
 
 /** Creates a unit from a template. Throws an error if the template has an unknown placeholder. */
 export function renderUnit(template: string, facts: UnitFacts): string {
-  const { home, state, outputFolders, command } = facts;
-  const folders = [home, state, ...outputFolders];
+  const { home, command } = facts;
+  const { ownFolders, backupFolder, hasPrivilegedPort } = daemonNeeds(command);
+  const writable = backupFolder === undefined ? ownFolders : [...ownFolders, backupFolder];
+  const folders = [home, ...writable];
   const paths = [...folders, ...command.map((arg) => arg.replace(/^--[^=]+=/, ''))];
   const usesHome = paths.some((path) => homeFolders.test(path));
   const usesTemporary = paths.some((path) => temporaryFolders.test(path));
@@ -29,8 +28,9 @@ export function renderUnit(template: string, facts: UnitFacts): string {
     RUNTIME_UNIT: `${runtime}.service`,
     FOR_PODMAN: runtime === 'crio' ? podmanPermissions : '',
     HOME: escapeSpecifiers(home),
-    FOLDERS: commandLine([state, ...outputFolders]),
-    WRITABLE: [state, ...outputFolders.map((folder) => `-${folder}`)].map(quote).join(' '),
+    CREATE_FOLDERS: ownFolders.length > 0 ? `ExecStartPre=-+mkdir -p ${commandLine(ownFolders)}` : '',
+    // With `-`, the daemon starts without the folder, and can report what is wrong.
+    WRITABLE: writable.map((folder) => quote(`-${folder}`)).join(' '),
     // kube-proxy may not load modules, and the kernel does not load this one on demand. `+` lifts the limits of the unit.
     LOAD_MODULES: command.includes('--proxy-mode=ipvs') ? 'ExecStartPre=-+/sbin/modprobe ip_vs' : '',
     EXEC_START: commandLine(command),
@@ -39,6 +39,7 @@ export function renderUnit(template: string, facts: UnitFacts): string {
       .join('\n'),
     PROTECT_HOME: folders.some((path) => homeFolders.test(path)) ? 'no' : usesHome ? 'read-only' : 'yes',
     PRIVATE_TMP: usesTemporary ? 'no' : 'yes',
+    PORT_CAPABILITY: hasPrivilegedPort ? 'CAP_NET_BIND_SERVICE' : '',
     READ_CAPABILITY: usesHome || usesTemporary ? 'CAP_DAC_READ_SEARCH' : '',
   };
   return template.replaceAll(/@([A-Z_]+)@/g, (_, name: string) => {

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readServerList } from '@wherry/client/server-list';
 import { createCa, issue, type KeyPair, writeKeyPair } from '@wherry/pki';
 import { beforeEach, expect, test } from 'vitest';
 import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
@@ -10,11 +11,13 @@ import { findCertificates } from '../../certs/find-certificates.ts';
 import { knownCertificates } from '../../certs/known-certificates.ts';
 import { saveCertificate } from '../../certs/renew-certificates.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { hostDaemons } from '../../daemons/host-daemons.ts';
 import type { DaemonState } from '../../daemons/managers/daemon-manager.ts';
+import { serviceFileFor, writeServiceFile } from '../../daemons/service-files.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
-import { writeHost } from '../../host/host.ts';
+import { readHost, writeHost } from '../../host/host.ts';
 import { writeKubeconfigs } from '../../host/kubeconfigs/kubeconfigs.ts';
-import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { apiserverListPath, type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { firstControlPlane } from '../create/init.ts';
 import { maintainHost } from './maintain.ts';
@@ -120,4 +123,17 @@ test('lockHost waits for a held lock and takes over a stale one', async () => {
   writeFileSync(join(paths.run, 'host.lock'), '1 another program\n');
   using _third = await lockHost(paths);
   expect(readFileSync(join(paths.run, 'host.lock'), 'utf8')).toMatch(new RegExp(`^${process.pid} `));
+});
+
+test("a daemon whose list of apiservers is missing or damaged gets the kubelet's", async () => {
+  for (const daemon of hostDaemons(paths, readHost(paths)!))
+    writeServiceFile(paths, { ...serviceFileFor(daemon, undefined), wanted: false });
+  const servers = ['https://b:6443', 'https://c:6443'];
+  await writeKubeconfigs(paths, { ca, nodeName: 'a', servers, now: made }, ['kubelet']);
+  expect(await maintain(made)).toHaveLength(3);
+  const path = apiserverListPath(paths, 'kube-proxy');
+  writeFileSync(path, '{');
+  expect(await hasPendingWork(paths, made)).toBe(true);
+  expect(await maintain(made)).toHaveLength(1);
+  expect(readServerList(path)).toEqual(servers);
 });

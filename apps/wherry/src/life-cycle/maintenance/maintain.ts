@@ -7,6 +7,7 @@ import { checkRestart } from '../../checks/check-restart.ts';
 import { repairFiles } from '../../checks/files/repair-files.ts';
 import { hasLostSecondaryAddress, mustMove, findLostImages, hasLostKubeletLink } from '../../checks/lost-parts.ts';
 import { type Host } from '../../config/host.ts';
+import { restoreApiserverLists } from '../../daemons/apiserver-lists.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { createKubeletLink, hasKubeletLink } from '../../host/files/kubelet-link.ts';
@@ -94,8 +95,9 @@ async function renewDueCertificates(
   return { programs, failures };
 }
 
-/** Creates the link /var/lib/kubelet and the images of Wherry again if they are gone. It needs no apiserver. */
+/** Restores lost lists of apiservers, the link /var/lib/kubelet and the images of Wherry. It needs no apiserver. */
 async function restoreLostParts(paths: ClusterPaths, host: Host, print: (text: string) => void): Promise<void> {
+  for (const path of restoreApiserverLists(paths, host)) print(`list of apiservers ${path} restored\n`);
   if (hasLostKubeletLink(paths)) {
     createKubeletLink(paths);
     if (hasKubeletLink(paths)) print(`link ${paths.kubeletLink} restored\n`);

@@ -12,6 +12,8 @@ import { findRunningDaemons } from '../../host/processes/running-daemons.ts';
 import { upSettingsFile } from '../../host/single-host.ts';
 import { type Leftovers, cleanUpVolumes } from './volume-data.ts';
 
+const stateFolders = /^(apiserver(-\d+)?|controller-manager|scheduler|kube-proxy|new-store|services|copies|rotation)$/;
+
 export interface RemovalOptions {
   paths: ClusterPaths;
   /** Whether the user chose the folder with --home. It can contain files that do not belong to Wherry. */
@@ -30,8 +32,7 @@ export function removeFiles({ paths, customHome, deleteVolumes, root }: RemovalO
   removeRunFiles(paths);
   const state = realPathOf(paths.state);
   const names = state === undefined ? [] : readdirSync(state);
-  for (const name of names.filter((one) => /^(apiserver(-\d+)?|new-store|services|copies|rotation)$/.test(one)))
-    removeFolder(join(paths.state, name));
+  for (const name of names.filter((one) => stateFolders.test(one))) removeFolder(join(paths.state, name));
   const kubelet = paths.kubeletRoot;
   // The other folders of plugins/ belong to drivers, and can contain the data of volumes.
   for (const name of ['pulled-images.json', 'image-pull-records.json', backupRecordName, 'plugins/kubernetes.io'])

@@ -9,6 +9,7 @@ import { gatherDisks } from '../../checks/facts/gather-host.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';
 import { daemonNames } from '../../config/extra-args.ts';
 import { controlPlaneLabel, type Host, hostControlPlane, knownStoreEndpoints } from '../../config/host.ts';
+import { restoreApiserverLists } from '../../daemons/apiserver-lists.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import {
@@ -86,6 +87,7 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
     });
   await checkPendingRestarts(context);
   writeHost(paths, host);
+  restoreApiserverLists(paths, host);
   await services.replaceSupervisor({ always: true });
   await startDaemons(context, daemonNames);
   await services.scheduleMaintenance();

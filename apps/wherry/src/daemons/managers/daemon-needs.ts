@@ -1,0 +1,49 @@
+import { dirname, resolve } from 'node:path';
+import { parseDocument } from 'yaml';
+import { readFileIfExists } from '../../host/processes/proc.ts';
+
+/** The rights that a daemon needs because of its flags. */
+export interface DaemonNeeds {
+  /** The folders for its state and its logs. Its unit creates them at each start. */
+  readonly ownFolders: readonly string[];
+  /** A folder elsewhere for the apiserver's backups. The unit does not create it, because its disk may not be mounted. */
+  readonly backupFolder: string | undefined;
+  readonly hasPrivilegedPort: boolean;
+}
+
+const defaultBackupFolder = '/var/lib/wherry/backups';
+const firstUnprivilegedPort = 1024;
+
+export function daemonNeeds(command: readonly string[]): DaemonNeeds {
+  const flag = flagReader(command);
+  const files = ['apiservers-file', 'audit-log-path', 'log-file'].map(flag).filter((file) => !['', '-'].includes(file));
+  const folders = [flag('data-dir'), ...files.map(dirname)].filter((folder) => folder !== '');
+  const backupFolder = flag('backup-interval') === '' ? undefined : absolute(flag('backup-dir') || defaultBackupFolder);
+  const isBesideStore = backupFolder !== undefined && dirname(backupFolder) === dirname(flag('data-dir'));
+  if (isBesideStore) folders.push(backupFolder);
+  const port = Number(flag('secure-port'));
+  return {
+    ownFolders: [...new Set(folders.map(absolute))],
+    backupFolder: isBesideStore ? undefined : backupFolder,
+    hasPrivilegedPort: port > 0 && port < firstUnprivilegedPort,
+  };
+}
+
+/** Returns a function that looks up a flag in the command line, and then in the file of --config. Unset flags are empty. */
+function flagReader(command: readonly string[]): (name: string) => string {
+  const given = (name: string): string | undefined =>
+    command.findLast((arg) => arg.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
+  const configPath = given('config');
+  const configText = configPath ? readFileIfExists(absolute(configPath)) : undefined;
+  // In this schema, all values are strings.
+  const config = parseDocument(configText ?? '', { schema: 'failsafe' });
+  return (name) => {
+    const value = given(name) ?? config.get(name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase()));
+    return typeof value === 'string' ? value : '';
+  };
+}
+
+/** Daemons run in the root directory. */
+function absolute(path: string): string {
+  return resolve('/', path);
+}

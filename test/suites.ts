@@ -121,9 +121,10 @@ export const suites: readonly Suite[] = [
   row('check-operator', 'all', 14, 'test/cluster/check-operator/!(*.integration).test.ts', ['apps/standalone', 'apps/apiserver/src/pipeline', wherry('commands/launch'), 'docs/checking-operators{,.md}'], { withoutRoot, programs: [python('kubernetes', 'kubernetes')] }),
   row('tracing', 'all', 2, 'test/cluster/tracing/*.test.ts', ['{packages,apps/apiserver/src}/tracing'], { programs: ['otlp-proto', 'protoc:protobuf-compiler', python('grpc', 'grpcio'), python('google/protobuf', 'protobuf')] }),
 
-  row('join', 'core', 2, 'test/hosts/join/*.test.ts', [wherry('{life-cycle,commands,certs}'), 'apps/kubelet/src/bootstrap', 'packages/pki'], { programs: containerd }),
+  row('join', 'core', 2, 'test/hosts/join/*.test.ts', [wherry('{life-cycle,commands,certs}'), 'deploy/systemd', 'apps/kubelet/src/bootstrap', 'packages/pki'], { programs: containerd }),
   row('network-add-on', 'all', 2, 'test/hosts/join/*.test.ts', ['apps/kubelet/src/network/cni', 'packages/cni'], { programs: containerd, env: { WHERRY_POD_NETWORK: 'none' } }),
   row('five-hosts', 'all', 14, 'test/hosts/five-hosts/*.test.ts', [daemons, 'apps/wherry']),
+  row('power-cuts', 'all', 18, 'test/hosts/power-cuts/*.test.ts', ['deploy/{systemd,addons}', 'packages/client/src/kubeconfig', wherry('{daemons,add-ons}')]),
   row('life-cycle', 'all', 8, 'test/hosts/life-cycle/!(years|addresses).test.ts', [wherry('{life-cycle,commands,config,checks}')]),
   row('renewal', 'all', 9, 'test/hosts/life-cycle/{years,addresses}.test.ts', [wherry('{certs,host/network,life-cycle/maintenance}'), 'apps/kubelet/src/bootstrap', 'packages/pki'], { programs: ['faketime'] }),
   row('keys', 'all', 5, 'test/hosts/keys/one-host.test.ts', [wherry('{certs,host/kubeconfigs,life-cycle/rotation}')], from('bc815500')),

@@ -30,7 +30,7 @@ export const reportOf = ({ name }: Suite): Report | undefined => readJson(`${rep
 /** Installs the programs of a suite. Returns the reason if the suite cannot run on this host. */
 export function prepare({ withoutRoot, programs = [] }: Suite): string | undefined {
   if (withoutRoot) return install(programs);
-  return isRoot ? install(['docker', 'kubectl-1.36', ...programs]) : 'needs root';
+  return isRoot ? install(['docker', 'systemd', 'kubectl-1.36', ...programs]) : 'needs root';
 }
 
 export function install(programs: readonly string[]): string | undefined {

@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { eventually } from '../wait.ts';
 import type { Host } from './host.ts';
 
@@ -11,16 +9,16 @@ export interface Daemon {
 export const ofWorker = ['kubelet', 'kube-proxy'] as const;
 export const ofControlPlane = ['apiserver', 'controller-manager', 'scheduler', ...ofWorker] as const;
 
-export function pidOf({ host, name }: Daemon): number {
-  return Number(readFileSync(join(host.home, 'run', `${name}.pid`), 'utf8'));
+export function pidOf({ host, name }: Daemon): Promise<number> {
+  return host.systemd!.pidOf(host.unitOf(name));
 }
 
 /** Stops a daemon as an upgrade does, and waits until a new process serves. */
 export async function restart(daemon: Daemon): Promise<void> {
-  const before = pidOf(daemon);
+  const before = await pidOf(daemon);
   process.kill(before, 'SIGTERM');
   await eventually(`${daemon.name} on ${daemon.host.name} runs anew`, async () => {
-    return pidOf(daemon) !== before && (await isWell(daemon));
+    return (await pidOf(daemon)) !== before && (await isWell(daemon));
   });
 }
 

@@ -1,34 +1,32 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
+import { run } from '../../../apps/wherry/src/life-cycle/virtual-hosts/commands.ts';
 import { startEngine } from '../../../apps/wherry/src/life-cycle/virtual-hosts/virtual-host.ts';
+import { dockerdFlags } from '../../../apps/wherry/src/runtimes/docker-engine.ts';
 import { eventually } from '../wait.ts';
+import type { Systemd } from './systemd.ts';
 
 /** The Docker engine of a host. It creates no network, and its containers survive its death. */
 export class Engine {
   readonly socket: string;
   readonly docker: Docker;
-  /** The cgroup of this engine's containers, except those of pods. It distinguishes them from those of others. */
-  readonly cgroup: string;
   /** Folder for its data and sockets. */
   readonly folder: string;
   readonly #enter: readonly string[];
+  readonly #systemd: Systemd | undefined;
 
   /** @param enter prefix for commands, which makes them run on the host of the engine */
-  constructor(folder: string, cgroup: string, enter: readonly string[]) {
+  constructor(folder: string, enter: readonly string[], systemd?: Systemd) {
     this.folder = folder;
     this.#enter = enter;
-    this.cgroup = cgroup;
+    this.#systemd = systemd;
     this.socket = join(folder, 'docker.sock');
     this.docker = new Docker({ socketPath: this.socket });
   }
 
   get endpoint(): string {
     return `unix://${this.socket}`;
-  }
-
-  get pid(): number {
-    return Number(readFileSync(this.#pidFile, 'utf8'));
   }
 
   /** Starts the engine. Resolves when it answers. */
@@ -43,9 +41,20 @@ export class Engine {
       `--pidfile=${this.#pidFile}`,
       `--host=${this.endpoint}`,
       `--config-file=${config}`,
-      `--cgroup-parent=${this.cgroup}`,
     ];
-    await startEngine({ enter: this.#enter, endpoint: this.endpoint, logFile: place('dockerd.log'), flags });
+    const logFile = place('dockerd.log');
+    if (this.#systemd === undefined)
+      return startEngine({ enter: this.#enter, endpoint: this.endpoint, logFile, flags });
+    this.#systemd.addUnit('docker.service', [
+      '[Service]',
+      'Type=notify',
+      `ExecStart=dockerd ${[...dockerdFlags, ...flags].join(' ')}`,
+      `StandardOutput=append:${logFile}`,
+      'Delegate=yes',
+      'KillMode=process',
+      'TasksMax=infinity',
+    ]);
+    await this.#systemd.systemctl('start', 'docker');
   }
 
   /**
@@ -53,9 +62,11 @@ export class Engine {
    * next start.
    */
   async kill(): Promise<void> {
-    const pids = [this.pid, Number(readFileSync(join(this.folder, 'exec/containerd/containerd.pid'), 'utf8'))];
-    process.kill(pids[0] as number, 'SIGKILL');
-    await eventually('dockerd is gone', async () => pids.every((pid) => !existsSync(`/proc/${pid}`)));
+    const pidFiles = [this.#pidFile, join(this.folder, 'exec/containerd/containerd.pid')];
+    const pids = pidFiles.map((file) => readFileSync(file, 'utf8').trim());
+    await run([...this.#enter, 'sh', '-c', `kill -KILL ${pids[0]}`]);
+    for (const pid of pids)
+      await eventually('dockerd is gone', () => run([...this.#enter, 'test', '!', '-e', `/proc/${pid}`]));
   }
 
   /**

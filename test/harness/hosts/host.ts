@@ -2,11 +2,14 @@ import { execFileSync, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseMountTable } from '@wherry/basics';
+import { unitName } from '../../../apps/wherry/src/daemons/managers/systemd-manager.ts';
+import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
 import { VirtualHost } from '../../../apps/wherry/src/life-cycle/virtual-hosts/virtual-host.ts';
 import { kubectl, wherry } from '../programs.ts';
 import { ok, type Result, run } from '../run.ts';
 import { Containerd, type RuntimeName } from '../node/containerd.ts';
 import { Engine } from './engine.ts';
+import { Systemd } from './systemd.ts';
 import type { Fabric, Family, Way } from '../network/fabric.ts';
 
 type RunOptions = Parameters<typeof run>[2];
@@ -45,6 +48,12 @@ export interface Installation {
 
 export const thisCheckout: Installation = { wherry, env: {} };
 
+interface HostOptions {
+  readonly hasSystemd?: boolean;
+  /** Memory of the host, if it has less than this machine. */
+  readonly memoryBytes?: number | undefined;
+}
+
 /** A simulated machine: a virtual host like the nodes of named clusters, with a home folder for all files of Wherry. */
 export class Host {
   /** Name of the machine and of its node. */
@@ -57,13 +66,19 @@ export class Host {
   readonly #number: number;
   readonly #memoryBytes: number | undefined;
   readonly virtual: VirtualHost;
+  readonly systemd: Systemd | undefined;
   /** Folder for everything on the disk of this machine: the home folder and the data of the Docker engine. */
   readonly folder: string;
   /** The version of Wherry whose commands run on this host. It changes when a cluster is upgraded. */
   installation: Installation = thisCheckout;
 
-  /** @param memoryBytes memory of the host, if it has less than this machine */
-  constructor(fabric: Fabric, number: number, name: string, folder: string, memoryBytes?: number) {
+  constructor(
+    fabric: Fabric,
+    number: number,
+    name: string,
+    folder: string,
+    { hasSystemd, memoryBytes }: HostOptions = {},
+  ) {
     this.#fabric = fabric;
     this.#number = number;
     this.folder = folder;
@@ -77,7 +92,8 @@ export class Host {
       pidFile: join(folder, 'pid'),
     };
     this.virtual = new VirtualHost({ hostname: name, fabric, number, ...place });
-    this.engine = new Engine(join(folder, 'docker'), 'docker', this.enter);
+    this.systemd = hasSystemd ? new Systemd(this.virtual, folder) : undefined;
+    this.engine = new Engine(join(folder, 'docker'), this.enter, this.systemd);
   }
 
   /** Returns the address with which the host starts. */
@@ -103,6 +119,7 @@ export class Host {
     await this.engine.kill();
     this.containerd = new Containerd(name, join(this.folder, 'containerd'), this.enter, pluginFolder);
     this.installation = { ...this.installation, env: { PATH: this.containerd.path } };
+    await this.systemd?.systemctl('set-environment', `PATH=${this.containerd.path}`);
     await this.containerd.start();
   }
 
@@ -132,7 +149,7 @@ export class Host {
 
   /** Returns the prefix for commands on this host. */
   get enter(): string[] {
-    return this.virtual.enter;
+    return (this.systemd ?? this.virtual).enter;
   }
 
   /** Runs a program on this host, and returns its result with any exit code. */
@@ -196,6 +213,8 @@ export class Host {
     mkdirSync(this.home, { recursive: true });
     await this.virtual.powerOn();
     if (this.#memoryBytes !== undefined) this.#limitMemory(this.#memoryBytes);
+    await this.systemd?.boot();
+    await this.systemd?.systemctl('set-environment', `NODE_COMPILE_CACHE=${process.env['NODE_COMPILE_CACHE'] ?? ''}`);
     // On every second host, forwarded packets are dropped by default. Most Docker engines configure this.
     if (this.#number % 2 === 0)
       for (const family of this.#fabric.families)
@@ -233,8 +252,42 @@ export class Host {
     await boot();
   }
 
-  /** Starts the services of Wherry, as on a machine without systemd. */
+  /** Returns the name of the unit of a daemon, or of `maintenance`. */
+  unitOf(name: string): string {
+    return unitName(clusterPaths(this.home), name);
+  }
+
+  /** Returns the output of a unit of Wherry since the last boot. */
+  logOf(name: string): Promise<string> {
+    return this.ok(['journalctl', `--unit=${this.unitOf(name)}`, '--output=cat']);
+  }
+
+  /** Starts the maintenance every ten seconds until the next boot. Its own timer would take up to two minutes. */
+  async maintainOften(): Promise<void> {
+    const timer = [
+      '--on-active=1',
+      '--on-unit-active=10',
+      '--timer-property=AccuracySec=1',
+      '--property=LogLevelMax=notice',
+    ];
+    await this.ok([
+      'systemd-run',
+      ...timer,
+      'systemctl',
+      'start',
+      '--no-block',
+      '--all',
+      'wherry-*maintenance.service',
+    ]);
+  }
+
+  /** Completes a boot by starting the services of Wherry. */
   async startServices(): Promise<void> {
+    if (this.systemd === undefined) this.#startSupervisor();
+    else await this.systemd.systemctl('start', 'multi-user.target');
+  }
+
+  #startSupervisor(): void {
     const [program, ...args] = [
       ...this.enter,
       this.installation.wherry,

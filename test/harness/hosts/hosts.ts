@@ -1,13 +1,23 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { warmCompileCache } from '../../../apps/wherry/src/daemons/compile-cache.ts';
 import { Fabric, type Family } from '../network/fabric.ts';
 import { Host } from './host.ts';
 import { removeAllButLogs } from './leftovers.ts';
 
-const folderPrefix = '/tmp/wherry-cluster-';
+/** With a home folder below /tmp, the units would be less confined than those of users. */
+const folderPrefix = '/srv/wherry-cluster-';
 const outside = 200;
 /** The number of the hosts that several files share. */
 export const sharedRun = 1;
+
+export interface HostsOptions {
+  /** Memory of the hosts that have less than this machine, by name. */
+  readonly memoryBytes?: Readonly<Record<string, number>>;
+  readonly families?: readonly Family[];
+  /** Without systemd, Wherry's supervisor runs the daemons. The default is true. */
+  readonly hasSystemd?: boolean;
+}
 
 /** Simulated hosts on one network, and a machine that is not part of the cluster. */
 export class Hosts implements AsyncDisposable {
@@ -17,19 +27,18 @@ export class Hosts implements AsyncDisposable {
   readonly outside: Host;
   readonly #folder: string;
 
-  /** @param memoryBytes memory of the hosts that have less than this machine, by name */
-  constructor(
-    run: number,
-    count: number,
-    memoryBytes: Readonly<Record<string, number>> = {},
-    families?: readonly Family[],
-  ) {
+  constructor(run: number, count: number, { memoryBytes = {}, families, hasSystemd = true }: HostsOptions = {}) {
     this.#folder = `${folderPrefix}${run}`;
     this.fabric = new Fabric(run, families);
-    const host = (number: number, name: string): Host =>
-      new Host(this.fabric, number, name, join(this.#folder, String(number)), memoryBytes[name]);
-    this.all = Array.from({ length: count }, (_, index) => host(index + 1, `host${index + 1}`));
-    this.outside = host(outside, 'outside');
+    const folderOf = (number: number): string => join(this.#folder, String(number));
+    this.all = Array.from({ length: count }, (_, index) => {
+      const name = `host${index + 1}`;
+      return new Host(this.fabric, index + 1, name, folderOf(index + 1), {
+        hasSystemd,
+        memoryBytes: memoryBytes[name],
+      });
+    });
+    this.outside = new Host(this.fabric, outside, 'outside', folderOf(outside));
   }
 
   /** Folder for other files of the tests. */
@@ -39,6 +48,8 @@ export class Hosts implements AsyncDisposable {
 
   async start(): Promise<void> {
     await this.fabric.create();
+    // The units do not let the daemons write to the cache.
+    await warmCompileCache();
     await this.outside.virtual.powerOn();
     await Promise.all(this.all.map((host) => host.start()));
   }
@@ -51,15 +62,11 @@ export class Hosts implements AsyncDisposable {
 }
 
 /** Starts hosts on a network of their own. If that fails, the sandbox removes what is left. */
-export async function startHosts(
-  count: number,
-  memoryBytes: Readonly<Record<string, number>> = {},
-  families?: readonly Family[],
-): Promise<Hosts> {
+export async function startHosts(count: number, options?: HostsOptions): Promise<Hosts> {
   let run = sharedRun + 1;
   while (existsSync(`${folderPrefix}${run}`)) run++;
   mkdirSync(`${folderPrefix}${run}`);
-  const hosts = new Hosts(run, count, memoryBytes, families);
+  const hosts = new Hosts(run, count, options);
   await hosts.start();
   return hosts;
 }

@@ -17,6 +17,7 @@ abstract class Load implements AsyncDisposable {
   readonly answeredMs: number[] = [];
   /** Errors that a retry cannot fix, or that remain after all retries. */
   readonly failures: string[] = [];
+  protected readonly pauseMs: number = pauseMs;
 
   start(): this {
     this.#running = this.#run();
@@ -49,7 +50,7 @@ abstract class Load implements AsyncDisposable {
         () => this.answeredMs.push(performance.now()),
         (error: unknown) => this.failures.push(describe(error)),
       );
-      await sleep(pauseMs);
+      await sleep(this.pauseMs);
     }
   }
 }
@@ -122,6 +123,37 @@ export class HttpLoad extends Load {
   protected async once(): Promise<void> {
     const answer = await this.#peer.http(this.#url, 10_000);
     if (!answer.startsWith('200 ')) throw new Error(`${this.#url}: ${answer}`);
+  }
+}
+
+/** Asks one question each second, and expects that some fail. */
+export class Probe extends Load {
+  protected override readonly pauseMs = 1_000;
+  readonly #ask: () => Promise<unknown>;
+  #lastFailureMs = 0;
+
+  constructor(ask: () => Promise<unknown>) {
+    super();
+    this.#ask = ask;
+  }
+
+  get answersInRow(): number {
+    return this.answeredSince(this.#lastFailureMs);
+  }
+
+  describeSince(faultMs: number): string {
+    if (this.#lastFailureMs < faultMs) return 'no failure';
+    const seconds = (ms: number): string => `${(ms / 1_000).toFixed(0)} s`;
+    return `longest gap ${seconds(this.longestGapMs)}, last failure after ${seconds(this.#lastFailureMs - faultMs)}`;
+  }
+
+  protected async once(): Promise<void> {
+    try {
+      await this.#ask();
+    } catch (error) {
+      this.#lastFailureMs = performance.now();
+      throw error;
+    }
   }
 }
 

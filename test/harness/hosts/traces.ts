@@ -5,6 +5,7 @@ import type { Host } from './host.ts';
 /** The state of a host that Wherry may change, as lists of lines. It must be equal before `init` and after `reset`. */
 export interface Traces {
   files: string[];
+  units: string[];
   processes: string[];
   links: string[];
   addresses: string[];
@@ -28,7 +29,12 @@ export async function tracesOf(host: Host): Promise<Traces> {
   const lines = async (...command: string[]): Promise<string[]> => (await host.ok(command)).split('\n').filter(Boolean);
   return {
     files: [...filesBelow(host.home), ...(await lines('find', '/var/lib', '-maxdepth', '1', '-name', 'kubelet'))],
-    processes: host.virtual.cgroup.processes().map(commandLineOf).filter(isNotTheEngine).toSorted(),
+    units: await lines('find', '/etc/systemd', '-name', '*wherry*'),
+    processes: host.virtual.cgroup
+      .processes()
+      .map(commandLineOf)
+      .filter((line) => !ofEmptyHost.test(line))
+      .toSorted(),
     links: (await lines('ip', '-brief', 'link')).map((line) => withoutPeer(line.split(/\s+/)[0] as string)).toSorted(),
     addresses: [
       ...(await lines('ip', '-brief', '-4', 'address')),
@@ -51,6 +57,9 @@ export async function tracesOf(host: Host): Promise<Traces> {
     volumes: (volumes ?? []).map(({ Name }) => Name).toSorted(),
   };
 }
+
+/** The command lines of the engine and of the system, and the empty one of a process that has just ended. */
+const ofEmptyHost = /^$|^sleep infinity$|boot-systemd|^\S*\b(dockerd|containerd|systemd|journalctl|dbus-daemon)\b/;
 
 const settings = [
   'ipv4/ip_forward',
@@ -78,12 +87,6 @@ function commandLineOf(pid: number): string {
     if (['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return '';
     throw error;
   }
-}
-
-function isNotTheEngine(command: string): boolean {
-  return (
-    !['', 'sleep infinity'].includes(command) && !/^(dockerd|containerd|\/usr\/bin\/containerd-shim\S*) /.test(command)
-  );
 }
 
 /** Returns rules, additional chains and policies, without counters and unused tables. */

@@ -10,6 +10,7 @@ import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { peerPod } from '../../harness/hosts/peers.ts';
 import { type Traces, tracesOf } from '../../harness/hosts/traces.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
 
 const withIpv6 = ['--pod-network-cidr=fd00:10:244::/56', '--service-cidr=fd00:10:96::/112', '--proxy-mode=nftables'];
@@ -35,7 +36,7 @@ describe.each([
   const others = (host: Host) => cluster.controlPlanes.filter((other) => other !== host);
 
   beforeAll(async () => {
-    hosts = await startHosts(planes + 1, {}, [family]);
+    hosts = await startHosts(planes + 1, { families: [family] });
     address = hosts.fabric.address(50);
     untouched = await Promise.all(hosts.all.map(tracesOf));
   });
@@ -112,11 +113,11 @@ describe.each([
   if (planes > 1) {
     test('the address leaves a host whose apiserver hangs', async () => {
       const holder = await holderOf(address, hosts.all);
-      process.kill(pidOf({ host: holder, name: 'apiserver' }), 'SIGSTOP');
+      process.kill(await pidOf({ host: holder, name: 'apiserver' }), 'SIGSTOP');
       await holderOf(address, others(holder));
       expect(await holderOf(address, hosts.all)).not.toBe(holder);
       await eventually(() => kubectl('get', 'nodes'));
-      process.kill(pidOf({ host: holder, name: 'apiserver' }), 'SIGKILL');
+      process.kill(await pidOf({ host: holder, name: 'apiserver' }), 'SIGKILL');
       await eventually(() => holder.wherryOk(['status']));
     });
 
@@ -133,7 +134,7 @@ describe.each([
   } else {
     test('without the address, pods start and commands work, and doctor reports it', async () => {
       const { first } = cluster;
-      process.kill(pidOf({ host: first, name: 'kube-proxy' }), 'SIGSTOP');
+      process.kill(await pidOf({ host: first, name: 'kube-proxy' }), 'SIGSTOP');
       await eventually(async () =>
         expect(await first.wherryFails(['doctor'])).toContain('start kube-proxy on a control'),
       );
@@ -155,6 +156,8 @@ describe.each([
       await eventually(() => kubectl('get', 'service', 'web'));
     });
   }
+
+  test('no error keeps repeating in the journals', () => expectQuietJournals(planes > 1 ? hosts.all : cluster.workers));
 
   test('the address is gone after a reset', async () => {
     await cluster[Symbol.asyncDispose]();

@@ -2,6 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { checkoutRoot, kubectl, wherry } from '../../harness/programs.ts';
 import { eventually } from '../../harness/wait.ts';
 import { loadPostgresImage, postgresManifest } from './postgres.ts';
@@ -78,6 +79,7 @@ test('status and a metric report a failed copy until it succeeds', async () => {
 test('a worker backs up its volumes by itself, and deletes its old backups', async () => {
   await on(plane, 'wherry settings set backup.retention=1');
   await on(worker, 'wherry settings set backup.directory=/var/lib/saved backup.volumes=true');
+  await worker.maintainOften();
   await eventually(async () => expect(await metrics(worker)).toMatch(/seconds [1-9]/));
   const first = await on(worker, 'ls /var/lib/saved');
   await eventually(async () =>
@@ -121,3 +123,5 @@ test('a new worker takes the name and the volumes of a destroyed one', async () 
   await on(worker, `${join} --node-name=host2 --container-runtime=${worker.runtimeEndpoint}`);
   expect(await readRows('blog')).toBe(rows['blog']);
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals([plane, worker]));

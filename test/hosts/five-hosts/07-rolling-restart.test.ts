@@ -39,13 +39,15 @@ test('while all daemons are restarted under load, no request fails and no pod ch
   const writes = [0, 1, 2].map((first) => new WriteLoad(cluster.configFrom(first), `rolling-${first}`).start());
   const loads = [...asked, ...writes];
   try {
-    const pids = hosts.all.flatMap(daemonsOf).map((daemon) => [daemon, pidOf(daemon)] as const);
+    const pids = await Promise.all(
+      hosts.all.flatMap(daemonsOf).map(async (daemon) => [daemon, await pidOf(daemon)] as const),
+    );
     for (const host of hosts.all) {
       const daemons = daemonsOf(host);
       const rounds: Daemon[][] = oneByOne ? daemons.map((daemon) => [daemon]) : [daemons];
       for (const round of rounds) await Promise.all(round.map(restart));
     }
-    for (const [daemon, pid] of pids) expect(pidOf(daemon)).not.toBe(pid);
+    for (const [daemon, pid] of pids) expect(await pidOf(daemon)).not.toBe(pid);
   } finally {
     await Promise.all(loads.map((load) => load.stop()));
   }

@@ -19,7 +19,7 @@ let cluster: Cluster;
 let checks: FamilyChecks;
 
 beforeAll(async () => {
-  hosts = await startHosts(3, {}, [4, 6]);
+  hosts = await startHosts(3, { families: [4, 6] });
   [first, second, third] = hosts.all as [Host, Host, Host];
   untouched = await Promise.all(hosts.all.map(tracesOf));
   const flags = [...first.flags, ...ranges, '--proxy-mode=nftables', '--upload-certs'];

@@ -18,7 +18,7 @@ let cluster: Cluster;
 let checks: FamilyChecks;
 
 beforeAll(async () => {
-  hosts = await startHosts(3, {}, [6]);
+  hosts = await startHosts(3, { families: [6] });
   [first, second, third] = hosts.all as [Host, Host, Host];
   untouched = await Promise.all(hosts.all.map(tracesOf));
 });

@@ -16,7 +16,7 @@ let untouched: Traces;
 let runtime: string;
 
 beforeAll(async () => {
-  hosts = await startHosts(1, {}, [4, 6]);
+  hosts = await startHosts(1, { families: [4, 6] });
   host = hosts.all[0] as Host;
   runtime = `--container-runtime-endpoint=${host.runtimeEndpoint}`;
   untouched = await tracesOf(host);

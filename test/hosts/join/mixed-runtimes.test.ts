@@ -10,6 +10,7 @@ import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { joinLines } from '../../harness/hosts/join-lines.ts';
 import { type Peer, peerPod } from '../../harness/hosts/peers.ts';
 import { filesBelow } from '../../harness/hosts/traces.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { programPath } from '../../harness/programs.ts';
 import { eventually } from '../../harness/wait.ts';
 
@@ -150,6 +151,8 @@ test.skipIf(hasAddOn)('two members accept a write while the first is cut off, an
   await cluster.first.restore();
   await eventually(() => cluster.first.kubectl(['get', 'configmap', 'late']));
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));
 
 test('reset leaves no container, image, address or mount', async () => {
   for (const host of hosts.all.toReversed()) {

@@ -10,6 +10,7 @@ import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { HttpLoad, WriteLoad } from '../../harness/hosts/load.ts';
 import { peerImage } from '../../harness/hosts/peers.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
 
 const timeoutMs = 1_500_000;
@@ -111,6 +112,8 @@ beforeAll(async () => {
   oldKeys = keysOf(first);
   oldTokens = [await tokenOfPod(), await tokenOfSecret(), (await first.wherryOk(['token', 'create'])).trim()];
   await absent.powerOff();
+  // The tests kill the maintenance in each stage.
+  for (const host of [...cluster.controlPlanes, worker]) await host.maintainOften();
 }, timeoutMs);
 afterAll(async () => {
   await requests?.stop();
@@ -174,3 +177,5 @@ test('each control plane replaces an admin.kubeconfig that was taken back, and g
   await second.wherryOk(['settings', 'apply']);
   await second.kubectl(['get', 'nodes', `--server=https://${second.address}:6443`, '--tls-server-name=api.home.test']);
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));

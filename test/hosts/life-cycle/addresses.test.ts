@@ -7,6 +7,7 @@ import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { joinLines } from '../../harness/hosts/join-lines.ts';
 import { type Traces, tracesOf } from '../../harness/hosts/traces.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
 
 /** A control plane and a worker whose addresses change, and a spare host. The pod on the worker never restarts. */
@@ -83,6 +84,7 @@ test('doctor finds a DNS Service that does not answer, and a route into the rang
 
 test('a worker follows its new address by itself', async () => {
   await worker!.changeAddress(102);
+  await worker!.maintainOften();
   await eventually('the node has the new address', async () => (await addressOf(first!, 'host2')) === worker!.address);
   await expectUndisturbed(first!);
 });
@@ -100,9 +102,9 @@ test('a single control plane follows its new address at its next start, and a wo
 test('a single control plane also follows a new address after a reboot', async () => {
   await first!.reboot();
   await first!.changeAddress(1);
-  const log = join(first!.folder, 'supervisor.log');
-  await eventually('the host has moved', async () => readFileSync(log, 'utf8').includes('wherry join'), 240_000);
-  await followInstructions(readFileSync(log, 'utf8').replaceAll(/^\S+Z /gm, ''));
+  const log = () => first!.logOf('maintenance');
+  await eventually('the host has moved', async () => (await log()).includes('wherry join'), 240_000);
+  await followInstructions(await log());
   await expectUndisturbed(first!);
 });
 
@@ -155,6 +157,8 @@ test('after the disk of the control plane is destroyed, restore brings the clust
   expect(await addressOf(spare!, 'host1')).toBe(spare!.address);
   await expectUndisturbed(spare!);
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals([spare!, worker!]));
 
 test('reset leaves nothing on a restored host', async () => {
   await spare!.wherryOk(['reset', '--force']);

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { joinLines } from '../../harness/hosts/join-lines.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 
 let hosts: Hosts;
 let first: Host;
@@ -20,10 +21,10 @@ beforeAll(async () => {
 });
 afterAll(() => hosts?.[Symbol.asyncDispose]());
 
-/** Expects that a command fails, and that the daemons and the supervisor remain the same processes. */
+/** Expects that a command fails, and that the daemons remain the same processes. */
 async function expectRefusal(host: Host, args: string[], message: string): Promise<void> {
   const processes = async (): Promise<string[]> =>
-    (await host.ok(['pgrep', '-af', `(main|supervise).ts --.*${host.home}`]))
+    (await host.ok(['pgrep', '-af', `main.ts --.*${host.home}`]))
       .split('\n')
       .filter((line) => !line.includes('--check-flags'));
   const before = await processes();
@@ -102,3 +103,5 @@ test("no command stops the daemons of a worker whose kubelet's file was broken",
   writeFileSync(file, 'maxPods: 60');
   await worker.wherryOk(move);
 }, 600_000);
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));

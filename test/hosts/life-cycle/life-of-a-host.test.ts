@@ -9,6 +9,7 @@ import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { type JoinLines, joinLines } from '../../harness/hosts/join-lines.ts';
 import { Space } from '../../harness/hosts/space.ts';
 import { type Traces, tracesOf } from '../../harness/hosts/traces.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
 
 /** A cluster on hosts of its own, which join and leave it. */
@@ -251,6 +252,8 @@ test('a changed setting reaches the daemons of the other hosts when "settings ap
     expect((await host.wherry(['settings'])).stderr).toBe('');
   }
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));
 
 test('all hosts can leave, also the last one, and are unchanged afterwards', async () => {
   for (const host of [second, third, first]) await host!.wherryOk(['reset', '--force']);

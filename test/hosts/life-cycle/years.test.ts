@@ -13,7 +13,7 @@ import { eventually } from '../../harness/wait.ts';
 
 /**
  * Two control planes and a worker. libfaketime moves the clock of Wherry's processes on them; the machine, Docker and
- * the pods keep the real time.
+ * the pods keep the real time. This is the story of the supervisor, because the timers of systemd would not follow that clock.
  */
 const dayMs = 86_400_000;
 const years = process.env['WHERRY_SOAK'] ? 3 : 0.9;
@@ -23,7 +23,7 @@ let aheadMs = 0;
 let objects: string;
 
 beforeAll(async () => {
-  hosts = await startHosts(3);
+  hosts = await startHosts(3, { hasSystemd: false });
   [first, second, worker] = hosts.all as [Host, Host, Host];
   advanceClock(0);
   const [library] = globSync('/usr/lib/*/faketime/libfaketimeMT.so.1');

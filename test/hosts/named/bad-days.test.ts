@@ -17,7 +17,7 @@ const dualStack = ['--pod-network-cidr=10.50.0.0/16,fd00:50::/56', '--service-ci
 const create = ['up', '--name=dev', '--nodes=2', ...dualStack];
 
 beforeAll(async () => {
-  hosts = await startHosts(2);
+  hosts = await startHosts(2, { hasSystemd: false });
   // This host drops forwarded packets by default.
   machine = hosts.all[1]!;
   env = { KUBECONFIG: join(machine.folder, '.kube/config') };

@@ -1,11 +1,13 @@
-import { globSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { globSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { damages } from '../../harness/file-damage.ts';
 import { outcomeOf } from '../../harness/host-files.ts';
+import { pidOf } from '../../harness/hosts/daemons.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { joinLines } from '../../harness/hosts/join-lines.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
 
 let hosts: Hosts;
@@ -33,7 +35,13 @@ function damage({ home }: Host, files: readonly string[]): void {
 
 /** Returns the files that can be lost together. ca.crt is copied from a kubeconfig, and the records from their copies. */
 function replaceableFiles(host: Host): string[] {
-  const outcomes = ['copied back', 'issued again', 'dispensable', 'tested with the supervisor'];
+  const outcomes = [
+    'copied back',
+    'issued again',
+    'dispensable',
+    'tested with the supervisor',
+    'tested with the maintenance',
+  ];
   return filesOf(host).filter(
     (file) => outcomes.includes(outcomeOf(file)!) && !/^(state\/copies|pki\/ca\.crt)/.test(file),
   );
@@ -57,11 +65,11 @@ test('a control plane rebuilds its files after a boot', async () => {
 test('restart stops no daemon for a lost key, and its remedy brings the key back', async () => {
   const backup = join(plane.folder, 'backup');
   await plane.wherryOk(['backup', backup]);
-  const pid = (): string => readFileSync(join(plane.home, 'run/apiserver.pid'), 'utf8');
-  const before = pid();
+  const pid = () => pidOf({ host: plane, name: 'apiserver' });
+  const before = await pid();
   damage(plane, ['pki/sa.key', 'pki/ca.key', 'pki/etcd/ca.crt']);
   const { code, stderr } = await plane.wherry(['restart']);
-  expect([code, pid()]).toEqual([1, before]);
+  expect([code, await pid()]).toEqual([1, before]);
   await plane.ok(['sh', '-c', /with: (tar .*)/.exec(stderr)![1]!.replace('BACKUP', backup)]);
   expect(await plane.wherryOk(['maintain'])).toBe('');
 });
@@ -70,8 +78,9 @@ test('a damaged store is refused, and a backup repairs it in place', async () =>
   await plane.wherryOk(['stop', 'apiserver']);
   damage(plane, globSync('state/apiserver/log/MANIFEST-*', { cwd: plane.home }));
   await plane.wherry(['restart', 'apiserver', '--timeout=1s']);
-  const log = (): string => readFileSync(join(plane.home, 'log/apiserver.log'), 'utf8');
-  await eventually('the remedy is named', async () => /log\/MANIFEST.*restore --in-place/.test(log()));
+  await eventually('the remedy is named', async () =>
+    /log\/MANIFEST.*restore --in-place/.test(await plane.logOf('apiserver')),
+  );
   damage(plane, ['scheduler.kubeconfig']);
   await plane.wherryOk(['restore', '--in-place', join(plane.folder, 'backup')]);
 });
@@ -99,6 +108,8 @@ test.each([
   await worker.wherryOk(joinLine);
   expect(await worker.wherryOk(['maintain'])).toBe('');
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));
 
 test('reset works although all files are damaged', async () => {
   for (const host of [worker, plane]) {

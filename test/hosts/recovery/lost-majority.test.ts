@@ -5,6 +5,8 @@ import { loadPeerImage } from '../../harness/hosts/cluster.ts';
 import { allIsWell, createDatabase, databaseContainers, readDatabase } from '../../harness/hosts/database.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
+import { joinHost } from '../../harness/hosts/join-lines.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
 
 /** The steps of docs/recovery.md on three control planes and a worker, whose pod never restarts. */
@@ -13,12 +15,6 @@ let hosts: Hosts;
 let first: Host, second: Host, survivor: Host, worker: Host;
 let spares: Host[];
 let containers: string[];
-
-async function joinHost(member: Host, host: Host, role: 'control-plane' | 'worker'): Promise<void> {
-  const key = role === 'worker' ? [] : [`--certificate-key=${(await member.wherryOk(['certs', 'upload'])).trim()}`];
-  const line = await member.wherryOk(['token', 'create', '--print-join-command', ...key]);
-  await host.wherryOk([...line.trim().split(/\s+/).slice(1), ...host.flags]);
-}
 
 async function expectThreeMembers(): Promise<void> {
   await allIsWell([survivor, worker]);
@@ -81,9 +77,8 @@ test('the lost control planes are stopped when they return, although they would 
   timeout: slow,
 }, async () => {
   for (const host of [first, second]) await host.reboot();
-  for (const { home } of [first, second]) {
-    const log = async () =>
-      readFileSync(join(home, 'log/apiserver.log'), 'utf8').includes('was removed from the cluster');
+  for (const host of [first, second]) {
+    const log = async () => (await host.logOf('apiserver')).includes('was removed from the cluster');
     await eventually('the apiserver is rejected', log, 240_000);
   }
   await second.powerOff();
@@ -121,3 +116,5 @@ test('the control plane that created the store does not start empty, and gets th
   await survivor.wherryOk(['recover', `--from=${spares[0]!.address}`]);
   await expectThreeMembers();
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals([survivor, worker, ...spares]));

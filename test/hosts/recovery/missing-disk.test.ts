@@ -6,6 +6,7 @@ import { allIsWell, createDatabase, databaseContainers, readDatabase } from '../
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { joinLines } from '../../harness/hosts/join-lines.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
 
 /** The only control plane has one disk for its state, and another for the store. The pod on the worker never restarts. */
@@ -47,6 +48,7 @@ afterAll(async () => {
 });
 
 test('a new cluster makes backups by itself, and deletes the old ones', slow, async () => {
+  await first.maintainOften();
   const old = await eventually('the first backup', async () => backups()[0] ?? false, 240_000);
   await first.wherryOk(['settings', 'set', 'backup.interval=1m', 'backup.retention=1']);
   await eventually('the next backup', async () => !backups().includes(old), 240_000);
@@ -56,8 +58,7 @@ test('a new cluster makes backups by itself, and deletes the old ones', slow, as
 test('a control plane that boots without a disk starts no cluster, and loses nothing', slow, async () => {
   await boot('state');
   const before = backups();
-  const hasRefused = async () =>
-    readFileSync(join(first.home, 'log/apiserver.log'), 'utf8').includes('has had a store');
+  const hasRefused = async () => (await first.logOf('apiserver')).includes('has had a store');
   await eventually('the apiserver refuses to start', hasRefused, 240_000);
   expect(readdirSync(join(disk('state'), 'apiserver'))).toEqual([]);
   await boot();
@@ -95,3 +96,5 @@ test('a scheduled backup replaces the lost host', slow, async () => {
   await expectNothingLost(spare);
   expect(await spare.wherryOk(['settings'])).toContain('backup.keys=true');
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals([spare, worker]));

@@ -20,7 +20,7 @@ const up = (...flags: string[]) => [
 const configMaps = () => host.kubectl(['get', 'configmaps']);
 
 beforeAll(async () => {
-  hosts = await startHosts(1);
+  hosts = await startHosts(1, { hasSystemd: false });
   host = hosts.all[0]!;
   [state, file] = [join(host.home, 'state'), join(hosts.folder, 'snapshot')];
   await host.wherryOk(up());

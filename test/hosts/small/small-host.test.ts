@@ -8,7 +8,7 @@ const podCount = 20;
 const patienceMs = 240_000;
 
 test('a host with 1 GiB runs a control plane, the default add-ons and 20 small pods', async () => {
-  await using hosts = await startHosts(1, { host1: 1 << 30 });
+  await using hosts = await startHosts(1, { memoryBytes: { host1: 1 << 30 } });
   await using cluster = await makeCluster(hosts, 1);
   const { client } = cluster;
   const labels = { app: 'small' };

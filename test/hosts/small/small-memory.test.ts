@@ -16,7 +16,7 @@ describe('a node with little memory', () => {
   let hosts: Hosts;
   let cluster: Cluster;
   beforeAll(async () => {
-    hosts = await startHosts(2, { [small]: 1024 * mib });
+    hosts = await startHosts(2, { memoryBytes: { [small]: 1024 * mib } });
     cluster = await makeCluster(hosts, 1);
     // The default is five minutes.
     await cluster.host(small).wherryOk(['settings', 'set', 'kubelet.eviction-pressure-transition-period=30s']);

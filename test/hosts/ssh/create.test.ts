@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { buildTarball, Owner } from '../../harness/hosts/ssh-hosts.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { kubectl, wherry } from '../../harness/programs.ts';
 import { ok, run, start } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
@@ -135,3 +136,5 @@ test('no token or key was in the output or in the arguments of a command', () =>
     /\b[a-z\d]{6}\.[a-z\d]{16}\b|[\da-f]{64}|PRIVATE KEY|LS0tLS1/,
   );
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));

@@ -6,6 +6,7 @@ import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { HttpLoad } from '../../harness/hosts/load.ts';
 import { Agent, controlPort, peerPod } from '../../harness/hosts/peers.ts';
 import { buildTarball, Owner } from '../../harness/hosts/ssh-hosts.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { kubectl as kubectlPath, wherry } from '../../harness/programs.ts';
 import { releasedVersion } from '../../harness/released.ts';
 import { ok, start } from '../../harness/run.ts';
@@ -106,3 +107,5 @@ test('the Service has answered every request on every host', () => {
   expect(clients.flatMap(({ failures }) => failures)).toEqual([]);
   for (const { answeredMs } of clients) expect(answeredMs.length).toBeGreaterThan(10);
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all, 'since the upgrade'));

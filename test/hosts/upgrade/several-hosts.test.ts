@@ -4,6 +4,7 @@ import { Cluster, makeCluster } from '../../harness/hosts/cluster.ts';
 import { type Host, thisCheckout } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { HttpLoad, WriteLoad } from '../../harness/hosts/load.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
 import { itKeepsThePromises, type Upgraded } from './promises.ts';
 import { releasedVersion, startWithRetries } from '../../harness/released.ts';
@@ -94,3 +95,15 @@ test('objects that are written while the hosts have different versions are kept'
   expect(writes.acknowledged.size).toBeGreaterThan(10);
   expect(await writes.lost()).toEqual([]);
 });
+
+test('each daemon has a unit that lets it write its list, and the list has all apiservers', async () => {
+  for (const host of hosts.all)
+    for (const daemon of ['controller-manager', 'scheduler', 'kube-proxy']) {
+      const folder = `${host.home}/state/${daemon}`;
+      expect(await host.ok(['systemctl', 'show', '--property=ReadWritePaths', host.unitOf(daemon)])).toContain(folder);
+      for (const { address } of hosts.all)
+        await eventually(() => expect(host.read(`${folder}/apiservers.json`)).toContain(address));
+    }
+});
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all, 'since the upgrade'));

@@ -7,6 +7,7 @@ import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { Agent, peerPod } from '../../harness/hosts/peers.ts';
 import { type Traces, tracesOf } from '../../harness/hosts/traces.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
 import { capture } from './capture.ts';
 
@@ -128,3 +129,5 @@ test('reset leaves nothing', async () => {
   await eventually(async () => expect(await Promise.all(hosts.all.map(tracesOf))).toEqual(untouched));
   expect(await plane.ok(['ip', 'route'])).not.toContain('unreachable');
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));

@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, sharedCluster, untouched } from '../../harness/hosts/cluster.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { tracesOf } from '../../harness/hosts/traces.ts';
 
 /** This file runs last, and checks the hosts of the shared cluster after all other tests. */
@@ -12,6 +13,8 @@ beforeAll(async () => {
 afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(cluster.hosts.all));
 
 test('reset removes everything from all hosts: workers first, then the control planes in the order in which they joined', async () => {
   const { hosts, workers, controlPlanes } = cluster;

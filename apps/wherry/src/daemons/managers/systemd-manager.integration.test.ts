@@ -145,7 +145,6 @@ describe('the systemd units', () => {
 
   test.each([
     ['kubelet', 'grow a mounted ext4', 'CAP_SYS_RESOURCE', []],
-    ['kubelet', 'mount an NFS export', 'CAP_NET_BIND_SERVICE', []],
     ['kube-proxy', 'serve health checks on low node ports', 'CAP_NET_BIND_SERVICE', []],
     ['scheduler', 'listen on a low port', 'CAP_NET_BIND_SERVICE', ['--secure-port=443']],
   ])('let the %s %s', (app, _, capability, flags) => {

@@ -39,6 +39,9 @@ spec:
       tolerations:
         - { key: CriticalAddonsOnly, operator: Exists }
         - { key: node-role.kubernetes.io/control-plane, effect: NoSchedule }
+        # Other nodes take over soon after the node is lost.
+        - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
+        - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
       containers:
         - name: dashboard
           image: wherry/dashboard:1

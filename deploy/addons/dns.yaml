@@ -90,8 +90,9 @@ metadata:
   labels:
     k8s-app: kube-dns
     kubernetes.io/name: cluster-dns
+  # A second node brings a second pod, unless you have set the number (docs/add-ons.md).
+  annotations: { wherry.io/redundant: 'true' }
 spec:
-  # For clusters with several nodes: kubectl -n kube-system scale deployment cluster-dns --replicas=2
   replicas: 1
   strategy:
     type: RollingUpdate
@@ -111,6 +112,9 @@ spec:
       tolerations:
         - { key: CriticalAddonsOnly, operator: Exists }
         - { key: node-role.kubernetes.io/control-plane, effect: NoSchedule }
+        # Other nodes take over soon after the node is lost.
+        - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
+        - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -118,6 +122,7 @@ spec:
               podAffinityTerm:
                 labelSelector:
                   matchLabels: { k8s-app: kube-dns }
+                matchLabelKeys: [pod-template-hash]
                 topologyKey: kubernetes.io/hostname
       terminationGracePeriodSeconds: 15
       containers:

@@ -59,6 +59,8 @@ metadata:
   name: traefik
   namespace: kube-system
   labels: { app.kubernetes.io/name: traefik }
+  # A second node brings a second pod, unless you have set the number (docs/add-ons.md).
+  annotations: { wherry.io/redundant: 'true' }
 spec:
   replicas: 1
   strategy:
@@ -73,6 +75,19 @@ spec:
       priorityClassName: system-cluster-critical
       serviceAccountName: traefik
       nodeSelector: { kubernetes.io/os: linux }
+      tolerations:
+        # Other nodes take over soon after the node is lost.
+        - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
+        - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                labelSelector:
+                  matchLabels: { app.kubernetes.io/name: traefik }
+                matchLabelKeys: [pod-template-hash]
+                topologyKey: kubernetes.io/hostname
       terminationGracePeriodSeconds: 60
       securityContext: { runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532 }
       containers:

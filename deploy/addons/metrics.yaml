@@ -96,6 +96,8 @@ metadata:
   name: metrics-server
   namespace: kube-system
   labels: { k8s-app: metrics-server }
+  # A second node brings a second pod, unless you have set the number (docs/add-ons.md).
+  annotations: { wherry.io/redundant: 'true' }
 spec:
   replicas: 1
   strategy:
@@ -114,6 +116,18 @@ spec:
       tolerations:
         - { key: CriticalAddonsOnly, operator: Exists }
         - { key: node-role.kubernetes.io/control-plane, effect: NoSchedule }
+        # Other nodes take over soon after the node is lost.
+        - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
+        - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                labelSelector:
+                  matchLabels: { k8s-app: metrics-server }
+                matchLabelKeys: [pod-template-hash]
+                topologyKey: kubernetes.io/hostname
       containers:
         - name: metrics-server
           image: wherry/metrics-server:1

@@ -345,6 +345,9 @@ spec:
       tolerations:
         - { key: CriticalAddonsOnly, operator: Exists }
         - { key: node-role.kubernetes.io/control-plane, effect: NoSchedule }
+        # Other nodes take over soon after the node is lost.
+        - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
+        - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
       containers:
         - name: vertical-pod-autoscaler
           # Each host builds all images. The program shares one, so that it costs little while the add-on is disabled.

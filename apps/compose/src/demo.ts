@@ -51,7 +51,6 @@ export async function runDemo(
   }
   await eventually(() => run(`apply -f ${deployFilePath('demo/demo.yaml')}`), signal);
   if (hasDns) {
-    await eventually(() => run('scale deployment/cluster-dns -n kube-system --replicas=2'), signal);
     await eventually(() => run('rollout status deployment/cluster-dns -n kube-system --timeout=170s'), signal);
   }
   await eventually(() => run('rollout status deployment/demo --timeout=170s'), signal);

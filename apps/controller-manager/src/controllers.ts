@@ -1,6 +1,7 @@
 import { clusterRoleAggregationController } from './clusterrole-aggregation/controller.ts';
 import type { KeyObject } from 'node:crypto';
 import type { KeyPair } from '@wherry/pki';
+import { addOnRedundancyController } from './add-on-redundancy/controller.ts';
 import { attachDetachController } from './attach-detach/controller.ts';
 import { bootstrapSigner } from './bootstrap-token/sign.ts';
 import { tokenCleaner } from './bootstrap-token/clean.ts';
@@ -89,6 +90,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
     replicaSetController(options.concurrentReplicasetSyncs),
     replicationControllerController(options.concurrentRcSyncs),
     deploymentController(options.concurrentDeploymentSyncs),
+    addOnRedundancyController(),
     disruptionController(),
     horizontalPodAutoscaler(options),
     jobController(options.concurrentJobSyncs),
@@ -134,6 +136,7 @@ const names = [
   'replicaset-controller',
   'replicationcontroller-controller',
   'deployment-controller',
+  'add-on-redundancy-controller',
   'disruption-controller',
   'horizontal-pod-autoscaler-controller',
   'job-controller',

@@ -56,6 +56,7 @@ export {
 } from './logic/conditions.ts';
 export { formatTimeInZone, isTimeZone, nextCronTime, parseCronSchedule, type CronSchedule } from './logic/cron.ts';
 export { isForbiddenKubeletLabel } from './logic/kubelet-labels.ts';
+export { addOnNames } from './logic/add-ons.ts';
 export { loadBalancer, loadBalancerSource, type LoadBalancerSource } from './logic/load-balancer.ts';
 export { localPath, volumeRecordsFolder, type VolumeRecord } from './logic/local-path.ts';
 export {

@@ -111,7 +111,7 @@ test('logs and exec work for pods on every node', async () => {
 });
 
 test('names of the cluster are resolved on every node', async () => {
-  await cluster.ready('kube-system', 'k8s-app=kube-dns', 1);
+  await cluster.ready('kube-system', 'k8s-app=kube-dns', 2);
   await space.service('web', { selector: { app: 'on-host4' }, ports: [{ port: 80 }] });
   for (const { peer } of all) {
     const lookup = (name: string): Promise<string> => peer.one({ do: 'lookup', name });

@@ -82,6 +82,8 @@ test('the pods of add-ons run the images that this version has built on their ho
   expect(images.map(({ image }) => image).toSorted()).toEqual([
     'wherry/cloud-controller-manager:1',
     'wherry/cluster-dns:1',
+    'wherry/cluster-dns:1',
+    'wherry/metrics-server:1',
     'wherry/metrics-server:1',
   ]);
   for (const { image, imageID, node } of images) {

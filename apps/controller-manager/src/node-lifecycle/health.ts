@@ -45,6 +45,33 @@ export function updateNodeHealth(
   };
 }
 
+/**
+ * Returns the health of the nodes for a controller that has just started. The last leader may have failed together with
+ * its node, so the silence before the election counts. Only the clock of a node shows that time, and it may be wrong. Each
+ * node therefore keeps half the duration of its Lease, which is enough for two heartbeats.
+ */
+export function initialHealth(
+  nodes: readonly Node[],
+  leases: ReadonlyMap<string, Lease>,
+  { gracePeriodMs }: GracePeriods,
+  now: number,
+): Record<string, NodeHealth> {
+  const renewals = nodes.flatMap((node) => {
+    const lease = leases.get(node.metadata.name);
+    const { renewTime, leaseDurationSeconds } = lease?.spec ?? {};
+    if (!renewTime || !leaseDurationSeconds) return [];
+    return [{ node, lease, ageMs: now - Date.parse(renewTime), twoHeartbeatsMs: (leaseDurationSeconds * 1_000) / 2 }];
+  });
+  // Without any recent renewal, the API was down or the clock of this host is wrong.
+  if (!renewals.some(({ ageMs, twoHeartbeatsMs }) => Math.abs(ageMs) < twoHeartbeatsMs)) return {};
+  const health: Record<string, NodeHealth> = {};
+  for (const { node, lease, ageMs, twoHeartbeatsMs } of renewals) {
+    const silentMs = Math.max(0, Math.min(ageMs, gracePeriodMs - twoHeartbeatsMs));
+    health[node.metadata.name] = updateNodeHealth(node, lease, undefined, 0, now - silentMs);
+  }
+  return health;
+}
+
 export function lacksHeartbeats(
   node: Node,
   health: NodeHealth,

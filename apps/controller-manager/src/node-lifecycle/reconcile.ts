@@ -1,7 +1,14 @@
 import { getCondition, isPodTerminal, type Lease, type Node, type Pod } from '@wherry/api';
 import { formatTime } from '@wherry/client';
 import type { PatchStep, Plan, PlannedEvent, UpdateStep } from '../runner/plan.ts';
-import { updateNodeHealth, lacksHeartbeats, unknownConditions, type GracePeriods, type NodeHealth } from './health.ts';
+import {
+  initialHealth,
+  updateNodeHealth,
+  lacksHeartbeats,
+  unknownConditions,
+  type GracePeriods,
+  type NodeHealth,
+} from './health.ts';
 import { nodeTaintsOf } from './taints.ts';
 import { grantEvictions, type EvictionRates, type ZoneLimits } from './zones.ts';
 
@@ -42,6 +49,7 @@ const maxLatePeriods = 3;
 export function reconcileNodeLifecycle(view: NodeLifecycleView, now: number): Plan<NodeMemory> {
   const { leases, memory, settings } = view;
   const disconnectedMs = measureDisconnection(view, now);
+  const known = memory?.health ?? initialHealth(view.nodes, leases, settings, now);
   const health: Record<string, NodeHealth> = {};
   const status: UpdateStep[] = [];
   const patch: PatchStep[] = [];
@@ -49,7 +57,7 @@ export function reconcileNodeLifecycle(view: NodeLifecycleView, now: number): Pl
   // The nodes with the conditions that this plan writes.
   const nodes = view.nodes.map((node) => {
     const { name } = node.metadata;
-    const heard = updateNodeHealth(node, leases.get(name), memory?.health[name], disconnectedMs, now);
+    const heard = updateNodeHealth(node, leases.get(name), known[name], disconnectedMs, now);
     const conditions = lacksHeartbeats(node, heard, settings, now) ? unknownConditions(node, now) : undefined;
     if (conditions === undefined) {
       health[name] = heard;

@@ -98,11 +98,11 @@ export class PlanExecution {
   }
 
   async #patch(step: PatchStep): Promise<void> {
-    const { resource: name, namespace, uid, type, subresource } = step;
+    const { resource: name, namespace, uid, type, subresource, fieldManager } = step;
     if (step.verify !== undefined) await this.#verify('patch', name, step.verify);
     await this.#attempt('patch', name, namespace, step.name, undefined, async () => {
       const resource = this.#resource(name, subresource === 'status' ? 'status' : 'patch');
-      const options = { type, namespace, subresource, signal: this.#signal };
+      const options = { type, namespace, subresource, fieldManager, signal: this.#signal };
       try {
         this.#wrote(name, await this.#options.client.resource(resource).patch(step.name, step.patch, options));
       } catch (error) {

@@ -95,6 +95,8 @@ export interface PatchStep {
   readonly type: 'merge' | 'strategic' | 'json';
   readonly patch: unknown;
   readonly subresource?: 'status' | undefined;
+  /** The owner of the changed fields, if it must differ from that of other controllers. */
+  readonly fieldManager?: string | undefined;
   readonly verify?: Verification | undefined;
 }
 

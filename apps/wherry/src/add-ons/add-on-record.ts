@@ -1,4 +1,4 @@
-import { configMaps } from '@wherry/api';
+import { addOnNames, configMaps } from '@wherry/api';
 import type { FieldSet } from '@wherry/apimachinery/managed-fields';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
@@ -9,7 +9,7 @@ import type { ManifestValues } from './manifest.ts';
  * choice, `enabled` or `disabled`, and `dns.applied` the values and objects of the last update as JSON.
  */
 const [namespace, name] = ['kube-system', 'wherry-addons'];
-export const addOnFieldManager = 'wherry-addons';
+export const addOnFieldManager = addOnNames.fieldManager;
 
 export interface AppliedObject {
   readonly apiVersion: string;

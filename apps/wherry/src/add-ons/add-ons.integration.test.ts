@@ -141,7 +141,7 @@ test('the objects of the released version are taken over without a conflict and 
   expect(after.metadata.managedFields?.map(({ manager, operation }) => [manager, operation])).toEqual([
     ['wherry-addons', 'Apply'],
   ]);
-  expect(after.metadata.annotations).toBeUndefined();
+  expect(after.metadata.annotations).toEqual({ 'wherry.io/redundant': 'true' });
 });
 
 test('an object that belongs to other software is not changed', async () => {

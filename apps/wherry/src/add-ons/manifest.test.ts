@@ -78,3 +78,11 @@ test('every container has more than five minutes to start, and no probe has the 
       expect(probe.timeoutSeconds, name).toBeGreaterThanOrEqual(5);
   }
 });
+
+test.each(addOns)('the pods of $name leave a lost node within seconds', (addOn) => {
+  for (const object of readManifest(addOn).filter(({ kind }) => kind === 'Deployment')) {
+    const { tolerations = [] } = (object as Deployment).spec.template.spec;
+    const keys = tolerations.filter(({ tolerationSeconds }) => tolerationSeconds === 10).map(({ key }) => key);
+    expect(keys).toEqual(['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable']);
+  }
+});

@@ -1,4 +1,4 @@
-import { splitApiVersion } from '@wherry/api';
+import { addOnNames, splitApiVersion } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { emptyFieldSet, fieldsAtPaths, omitFields, type FieldSet } from '@wherry/apimachinery/managed-fields';
 import { poll } from '@wherry/basics';
@@ -20,8 +20,8 @@ import { addOnResourceOf } from './manifest.ts';
 
 /** Maximum number of attempts if other clients change an object at the same time. */
 const maxAttempts = 5;
-/** The vertical autoscaler replaces the path of its webhook, which is no change of a user. */
-const autoscalerFieldManager = 'vertical-pod-autoscaler';
+/** These managers are no users: the vertical autoscaler sets the path of its webhook, and a controller sets replicas. */
+const ownFieldManagers = ['vertical-pod-autoscaler', addOnNames.redundancyFieldManager];
 const deletionTimeoutMs = 60_000;
 const pollMs = 100;
 
@@ -110,7 +110,7 @@ async function applyObject(
     } catch (error) {
       const conflicts = fieldConflictsOf(error);
       if (conflicts.length === 0 || attempt === maxAttempts) throw error;
-      kept.push(...conflicts.filter((conflict) => conflict.owner !== autoscalerFieldManager));
+      kept.push(...conflicts.filter((conflict) => !ownFieldManagers.includes(conflict.owner ?? '')));
       const paths = conflicts.map(({ field }) => field);
       configuration = omitFields(resource.schema, configuration, fieldsAtPaths(resource.schema, configuration, paths));
     }

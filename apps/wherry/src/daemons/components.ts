@@ -109,6 +109,8 @@ export function controllerManagerComponent(
     // Manifests can grant any role. Only root can write them, and root can read this kubeconfig anyway.
     `--manifests-kubeconfig=${mastersKubeconfig(paths)}`,
     '--leader-elect=true',
+    // With upstream's 50 seconds, Services can send traffic to a lost host for a whole minute.
+    '--default=node-monitor-grace-period=40s',
     ...servingFlags(paths, 'controller-manager'),
   ]);
 }

@@ -17,7 +17,8 @@ export interface Http2Liveness {
   readonly idleMs: number;
   readonly pingTimeoutMs: number;
 }
-export const defaultLiveness: Http2Liveness = { idleMs: 15_000, pingTimeoutMs: 10_000 };
+/** Finds a dead apiserver behind a load balancer or a Service within 20 seconds, before a node counts as lost. */
+export const defaultLiveness: Http2Liveness = { idleMs: 5_000, pingTimeoutMs: 10_000 };
 
 /** Flow control window of a stream. Node's default costs one round trip for each 64 KiB of a long list. */
 export const streamWindowBytes: number = 1 << 20;

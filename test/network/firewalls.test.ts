@@ -53,6 +53,7 @@ test('the remedy for firewalld opens pods and ports of the cluster only', { time
   sh((await check())!.remedy!);
   expect(await check()).toMatchObject({ ok: true });
   expect([arrives(podIp, 80), arrives(nodeIp, 10_250), arrives(nodeIp, 5432)]).toEqual([true, true, false]);
+  expect(arrives(nodeIp, 10_256)).toBe(true);
 });
 
 test('the remedy for ufw takes precedence over rules that deny', { timeout }, async () => {

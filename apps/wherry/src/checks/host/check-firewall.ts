@@ -30,8 +30,8 @@ export async function checkFirewall(
     // In a tunnel, packets of hosts have addresses in the range of pods.
     const isRouted = !isAlone && host.cluster.podNetwork.backend === 'host-gw';
     const found = (await gatherFirewalld(address, ranges, isRouted)) ?? (await gatherUfw(ranges));
-    const hasWireguard = host.cluster.podNetwork.backend === 'wireguard';
-    if (found !== undefined) findings.push(evaluateFirewall({ ...found, isAlone, hasWireguard }, host.role));
+    const { backend } = host.cluster.podNetwork;
+    if (found !== undefined) findings.push(evaluateFirewall({ ...found, isAlone, backend }, host.role));
   }
   return findings;
 }

@@ -6,12 +6,10 @@ import { parseDestination } from './check-ranges.ts';
 
 /** The line of a zone of firewalld that accepts and forwards everything. */
 export const acceptsAll = /^\s*target: ACCEPT$/m;
-/**
- * Port of the VXLAN tunnels between hosts. They have no authentication, so only hosts of the cluster may use the port.
- */
-const tunnelPort = '8472/udp';
-/** Ports of all hosts: the kubelet and the VXLAN tunnels. */
-const nodePorts = ['10250/tcp', tunnelPort];
+const vxlanPort = '8472/udp';
+const kubeProxyPort = '10256/tcp';
+/** These ports have no authentication, so only hosts of the cluster may use them. */
+const privatePorts = [kubeProxyPort, vxlanPort];
 /** Further ports of control planes: the apiserver, and the store for clients and for other members. */
 const controlPlanePorts = ['6443/tcp', '2379/tcp', '2380/tcp'];
 
@@ -28,8 +26,8 @@ export interface Firewall {
   readonly hostRange: string;
   /** Whether the cluster has no other hosts, so that no port must be open. */
   readonly isAlone?: boolean;
-  /** With WireGuard, the kubelet is reached through the tunnel, whose port can be open to everybody. */
-  readonly hasWireguard?: boolean;
+  /** The backend of the pod network. Default: vxlan. */
+  readonly backend?: string;
   /** Only with host-gw: the state of firewalld's policy that forwards packets from hosts to pods. */
   readonly podPolicy?: 'absent' | 'incomplete' | 'complete' | undefined;
   /** ufw's rules that deny traffic, each with the entries of `allowed` that come before it. */
@@ -43,7 +41,7 @@ export type Ranges = Pick<Firewall, 'podRange' | 'hostRange'>;
  */
 export function evaluateFirewall(firewall: Firewall, role: 'control-plane' | 'worker'): Finding {
   const { program, allowed, podRange, hostRange, isAlone, podPolicy = 'complete', denials = [] } = firewall;
-  const ofNode = firewall.hasWireguard === true ? [`${wireguard.port}/udp`] : nodePorts;
+  const ofNode = portsOfNode(firewall);
   const ports = isAlone === true ? [] : role === 'worker' ? ofNode : [...controlPlanePorts, ...ofNode];
   const covers = (entries: readonly string[], need: string): boolean =>
     entries.some((entry) =>
@@ -84,6 +82,13 @@ export function podPolicyOf({ podRange, hostRange }: Ranges): { name: string; ru
   return { name: `wherry-pods-${family}`, rule };
 }
 
+function portsOfNode({ backend = 'vxlan' }: Firewall): string[] {
+  // The kubelet and kube-proxy are reached through the tunnel, whose port can be open to everybody.
+  if (backend === 'wireguard') return [`${wireguard.port}/udp`];
+  const daemonPorts = ['10250/tcp', kubeProxyPort];
+  return backend === 'vxlan' ? [...daemonPorts, vxlanPort] : daemonPorts;
+}
+
 function containsRange(entry: string, range: string): boolean {
   const [outer, inner] = [parseCidr(entry), parseCidr(range) ?? parseIp(range)];
   return outer !== undefined && inner !== undefined && cidrContains(outer, inner);
@@ -103,7 +108,8 @@ function containsPort(entry: string, wanted: string): boolean {
 function ufwCommand({ podRange, hostRange }: Ranges, need: string, isDenied: boolean): string {
   const [port, protocol] = need.split('/');
   const fromHosts = `proto ${protocol} from ${hostRange} to any port ${port}`;
-  const rule = `allow ${need === podRange ? `from ${podRange}` : need === tunnelPort || isDenied ? fromHosts : need}`;
+  const toPort = privatePorts.includes(need) || isDenied ? fromHosts : need;
+  const rule = need === podRange ? `allow from ${podRange}` : `allow ${toPort}`;
   // The first rule that matches decides. ufw does not prepend a rule for traffic that has one, so that one is replaced
   // and deleted first.
   return isDenied ? `ufw ${rule} && ufw delete ${rule} && ufw prepend ${rule}` : `ufw ${rule}`;
@@ -112,10 +118,12 @@ function ufwCommand({ podRange, hostRange }: Ranges, need: string, isDenied: boo
 function firewalldCommands(firewall: Firewall, missing: readonly string[], needsPolicy: boolean): string[] {
   const { zone, podRange, hostRange, podPolicy } = firewall;
   const inZone = zone ? `--zone=${shellWord(zone)} ` : '';
-  const tunnelRule = `rule family="ipv${familyOf(hostRange)}" source address="${hostRange}" port port="8472" protocol="udp" accept`;
   const changes = missing.map((need) => {
     if (need === podRange) return `--zone=trusted --add-source=${podRange}`;
-    return inZone + (need === tunnelPort ? `--add-rich-rule=${shellWord(tunnelRule)}` : `--add-port=${need}`);
+    if (!privatePorts.includes(need)) return `${inZone}--add-port=${need}`;
+    const [port, protocol] = need.split('/');
+    const fromHosts = `rule family="ipv${familyOf(hostRange)}" source address="${hostRange}" port port="${port}" protocol="${protocol}" accept`;
+    return `${inZone}--add-rich-rule=${shellWord(fromHosts)}`;
   });
   const { name, rule } = podPolicyOf(firewall);
   const policy = ['--add-ingress-zone=ANY', '--add-egress-zone=ANY', `--add-rich-rule=${shellWord(rule)}`];

@@ -12,9 +12,9 @@ import { type Host, kubeletPort } from '../../config/host.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
 import { versionAnnotation } from '../../daemons/managers/versions.ts';
 import { asWarning, type Finding } from '../../host/finding.ts';
-import { hasAddress } from '../../host/network/host-address.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { isNodeReady } from '../node-state.ts';
+import { findPathMtu, readMtu } from './path-mtu.ts';
 
 const timeoutMs = 4_000;
 /** All nodes are tried at the same time, so their number needs a limit. */
@@ -22,6 +22,8 @@ const maxNodes = 200;
 const maxPodsPerRange = 2;
 /** The kernel of a pod refuses connections to this port, so its program does not notice the check. */
 const discardPort = 9;
+const kubeProxyPort = 10_256;
+const maxDnsPods = 20;
 const tunnelPorts: Readonly<Record<string, string>> = { vxlan: '8472/udp', wireguard: `${wireguard.port}/udp` };
 
 export function internalIpOf({ status }: Node): string | undefined {
@@ -35,27 +37,18 @@ export async function checkOtherNodes(host: Host, nodes: readonly Node[]): Promi
   const own = nodes.find(({ metadata }) => metadata.name === host.nodeName);
   const families = familiesOf(host.cluster.networking);
   const { backend } = host.cluster.podNetwork;
-  const between = tunnelPorts[backend] ?? 'packets with the addresses of pods';
   const checks = [
-    // Only apiservers connect to kubelets. With WireGuard, they use the pod network.
-    host.role === 'worker' || backend === 'wireguard'
-      ? undefined
-      : tryNodes('kubelet ports', others, (node) => tryPort(internalIpOf(node), node), {
-          effect: 'logs, exec and metrics of their pods fail',
-          remedy: `allow ${kubeletPort}/tcp from control planes to these hosts, and run "wherry doctor" there`,
-        }),
+    // With WireGuard, these ports are reached through the pod network.
+    ...(backend === 'wireguard' ? [] : [checkKubeletPorts(host, others), checkKubeProxyPorts(others)]),
     ...families.map((family) => {
       const source = own === undefined ? undefined : gatewayOf(own, family);
       // The network of an add-on need not have an address of the node in its range.
-      if (source === undefined || !hasAddress(source) || backend === 'none') return undefined;
+      if (source === undefined || backend === 'none') return undefined;
       const check = family === families[0] ? 'pod traffic' : `pod traffic, IPv${family}`;
-      return tryNodes(check, others, (node) => tryPort(gatewayOf(node, family), node, source), {
-        effect: 'pods of this host cannot reach their pods',
-        remedy: `allow ${between} between the hosts, also in firewalls outside of them, and run "wherry doctor" on these nodes`,
-      });
+      return checkPodTraffic(check, others, source, backend);
     }),
   ];
-  return await Promise.all(checks.filter((check) => check !== undefined));
+  return (await Promise.all(checks)).filter((found) => found !== undefined);
 }
 
 /**
@@ -93,7 +86,7 @@ export async function checkOtherPods(paths: ClusterPaths, host: Host, nodes: rea
   return [asWarning(await tryNodes('traffic to pods', withPods, attempt, { effect, remedy }))];
 }
 
-/** Asks the cluster's DNS Service for a name. Returns no finding if the add-on is disabled. */
+/** Asks the cluster's DNS Service and each of its pods for a name. Returns no finding if the add-on is disabled. */
 export async function checkClusterDns({ cluster }: Host, client: RestClient): Promise<Finding[]> {
   const check = 'cluster DNS';
   const path = '/api/v1/namespaces/kube-system/endpoints/kube-dns';
@@ -103,20 +96,99 @@ export async function checkClusterDns({ cluster }: Host, client: RestClient): Pr
   });
   if (endpoints === undefined) return [];
   const pods = 'kubectl -n kube-system get pods -o wide';
-  if (!(endpoints.subsets ?? []).some(({ addresses }) => (addresses ?? []).length > 0))
+  const ready = (endpoints.subsets ?? []).flatMap(({ addresses }) => addresses ?? []);
+  const servers = ready.slice(0, maxDnsPods).map(({ ip }) => ip);
+  if (servers.length === 0)
     return [{ check, ok: false, fatal: false, problem: 'no DNS pod is ready yet', remedy: `watch "${pods}"` }];
   const address = dnsServiceIp(cluster);
+  const name = `kubernetes.default.svc.${cluster.networking.dnsDomain}`;
+  // The Service chooses one pod for each query, so its answer proves nothing about the others.
+  const [failure, ...ofPods] = await Promise.all([address, ...servers].map((server) => tryDnsServer(server, name)));
+  const remedy = `check kube-proxy on this host, and the pod traffic to the nodes that "${pods}" shows`;
+  if (failure !== undefined) {
+    const problem = `${address} does not answer this host (${failure}): its pods cannot resolve names`;
+    return [{ check, ok: false, fatal: true, problem, remedy }];
+  }
+  const silent = servers.filter((_, index) => ofPods[index] !== undefined);
+  if (silent.length === 0) return [{ check, ok: true, fatal: true, found: `answers on ${address}` }];
+  const problem = `no answer from the DNS pod at ${silent.join(', ')}: some queries fail`;
+  return [{ check, ok: false, fatal: false, problem, remedy }];
+}
+
+/** Returns the reason why a server did not resolve the name. */
+async function tryDnsServer(address: string, name: string): Promise<string | undefined> {
   const resolver = new Resolver({ timeout: timeoutMs / 4, tries: 2 });
   resolver.setServers([address]);
   try {
-    const type = familyOf(address) === 4 ? 'A' : 'AAAA';
-    await resolver.resolve(`kubernetes.default.svc.${cluster.networking.dnsDomain}`, type);
-    return [{ check, ok: true, fatal: true, found: `answers on ${address}` }];
+    await resolver.resolve(name, familyOf(address) === 4 ? 'A' : 'AAAA');
+    return undefined;
   } catch (error) {
-    const problem = `${address} does not answer this host (${(error as NodeJS.ErrnoException).code}): its pods cannot resolve names`;
-    const remedy = `check kube-proxy on this host, and the pod traffic to the nodes that "${pods}" shows`;
-    return [{ check, ok: false, fatal: true, problem, remedy }];
+    return (error as NodeJS.ErrnoException).code ?? String(error);
   }
+}
+
+async function checkKubeletPorts({ role }: Host, nodes: readonly Node[]): Promise<Finding> {
+  const isWorker = role === 'worker';
+  const found = await tryNodes('kubelet ports', nodes, (node) => tryPort(internalIpOf(node), node), {
+    effect: isWorker ? 'a metrics-server on this host cannot read them' : 'logs, exec and metrics of their pods fail',
+    remedy: `allow ${kubeletPort}/tcp between the hosts, and run "wherry doctor" on these nodes`,
+  });
+  return isWorker ? asWarning(found) : found;
+}
+
+async function checkKubeProxyPorts(nodes: readonly Node[]): Promise<Finding> {
+  const attempt = async (node: Node): Promise<string | undefined> => {
+    const host = internalIpOf(node);
+    return host === undefined ? 'it has no address' : await tryConnection({ host, port: kubeProxyPort }, false);
+  };
+  const effect = 'the add-on load-balancer cannot check their ports from this host';
+  const remedy = `allow ${kubeProxyPort}/tcp between the hosts, and run "wherry status" on these nodes`;
+  return asWarning(await tryNodes('kube-proxy ports', nodes, attempt, { effect, remedy }));
+}
+
+/** Connects from this node's bridge at `source` to those of other nodes, and then sends full-sized packets. */
+async function checkPodTraffic(
+  check: string,
+  nodes: readonly Node[],
+  source: string,
+  backend: string,
+): Promise<Finding | undefined> {
+  const mtu = await readMtu(source);
+  if (mtu === undefined) return undefined;
+  const family = familyOf(source);
+  const between = tunnelPorts[backend] ?? 'packets with the addresses of pods';
+  const connected = await tryNodes(check, nodes, (node) => tryPort(gatewayOf(node, family), node, source), {
+    effect: 'pods of this host cannot reach their pods',
+    remedy: `allow ${between} between the hosts, also in firewalls outside of them, and run "wherry doctor" on these nodes`,
+  });
+  if (!connected.ok) return connected;
+  const isTunnel = backend in tunnelPorts;
+  const paths = await Promise.all(
+    nodes.map(async (node) => {
+      const path = { host: gatewayOf(node, family)!, port: kubeletPortOf(node), localAddress: source };
+      return { name: node.metadata.name, size: await findPathMtu(path, mtu, isTunnel) };
+    }),
+  );
+  const narrow = paths.filter(({ size = mtu }) => size < mtu);
+  if (narrow.length === 0) {
+    const passed = paths.filter(({ size }) => size === mtu).length;
+    return { ...connected, found: `${connected.found}, ${passed} also to packets of ${mtu} bytes` };
+  }
+  const names = narrow.map(({ name }) => name).join(', ');
+  const problem = `large packets (MTU ${mtu}) are lost between this host and ${names}: connections open and then hang`;
+  const remedy = mtuRemedy(Math.min(...narrow.map(({ size = mtu }) => size)), family, isTunnel);
+  return { check, ok: false, fatal: true, problem, remedy };
+}
+
+function mtuRemedy(mtu: number, family: Family, isTunnel: boolean): string {
+  if (family === 6 && mtu < 1_280) return 'repair the path, because IPv6 allows no kubelet.network-mtu below 1280';
+  const command = `run "wherry settings set kubelet.network-mtu=${mtu}" on the hosts at both ends`;
+  // Running pods keep their MTU. Only a tunnel reports the smaller one to them.
+  return isTunnel ? command : `${command}, and replace their pods`;
+}
+
+function kubeletPortOf({ status }: Node): number {
+  return status?.daemonEndpoints?.kubeletEndpoint?.Port ?? kubeletPort;
 }
 
 function otherNodes(host: Host, nodes: readonly Node[]): Node[] {
@@ -164,7 +236,7 @@ async function tryNodes(
 /** Returns the reason why no connection to the kubelet's port was opened. */
 async function tryPort(address: string | undefined, node: Node, localAddress?: string): Promise<string | undefined> {
   if (address === undefined) return 'it has no address';
-  const port = node.status?.daemonEndpoints?.kubeletEndpoint?.Port ?? kubeletPort;
+  const port = kubeletPortOf(node);
   // A refusal has also come through the pod network, from a kubelet that listens only on the address of its host.
   return await tryConnection({ host: address, port, localAddress }, localAddress !== undefined);
 }

@@ -19,6 +19,9 @@ export const apiserverFlags = {
   advertiseAddress: stringFlag(
     'The IP address at which other members of the cluster reach this apiserver; detected if not set',
   ),
+  announcedAddress: stringFlag(
+    'The virtual IP of the API that kube-proxy announces; a shutdown waits up to 5s until it has left this host',
+  ),
   tlsCertFile: stringFlag('File with the serving certificate (PEM)', ''),
   tlsPrivateKeyFile: stringFlag('File with the private key of --tls-cert-file (PEM)', ''),
   clientCaFile: stringFlag('CA bundle for verifying client certificates (PEM)', ''),

@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { parseIp } from '@wherry/basics';
 import { runDaemon } from '@wherry/daemon';
 import { checkStart } from './check-start.ts';
 import { apiserverFlags } from './flags.ts';
@@ -10,6 +11,12 @@ runDaemon({
   loadsData: true,
   description: 'Serves the Kubernetes API.',
   flags: apiserverFlags,
+  checkFlags({ announcedAddress }) {
+    if (announcedAddress !== undefined && parseIp(announcedAddress) === undefined)
+      throw new Error(`--announced-address: expected an IP address, not ${JSON.stringify(announcedAddress)}`);
+  },
   checkStart,
+  // This includes the hand-over of the address. Service managers kill the process after 15 seconds.
+  stopTimeoutMs: 14_000,
   run: runApiserver,
 });

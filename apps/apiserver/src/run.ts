@@ -6,6 +6,7 @@ import { readAuthenticationOptions } from './access/authentication/read-authenti
 import { externalAccessOptions } from './access/external/flags.ts';
 import type { Store } from '@wherry/store';
 import type { apiserverFlags } from './flags.ts';
+import { handOverAddress } from './hand-over.ts';
 import { defaults, type ApiserverOptions } from './options.ts';
 import { readCertificates } from './read-certificates.ts';
 import { startApiserver, type Apiserver } from './server.ts';
@@ -90,6 +91,7 @@ export async function runApiserver(context: ApiserverContext, start: Start = sta
   // The first backup of a new cluster contains the objects that the apiserver creates at its start.
   const backups = member && startBackups(member, context);
   await Promise.race([stopped, failed]);
+  await handOverAddress(context);
   await server.close();
   await backups;
 }

@@ -114,6 +114,19 @@ function failureCases(cluster: PacketCluster, pool: PoolAddress): void {
     expect(pool.holders()).toEqual(others);
   });
 
+  test('is handed over before kube-proxy stops, and stays on the last node', async () => {
+    const [first = 'node1'] = pool.holders();
+    const others = nodeNames.filter((name) => name !== first);
+    await cluster.proxies.get(first)!.kill('SIGTERM');
+    expect(await pool.leaseHolders()).toEqual(others);
+    expect(pool.holders()).not.toContain(first);
+    await cluster.reach(at(pool.address)('outside'), 'pod11');
+    for (const name of others) await cluster.proxies.get(name)!.kill('SIGTERM');
+    expect(await pool.leaseHolders()).toEqual(others);
+    for (const name of nodeNames) cluster.startInMode(name);
+    await cluster.settle();
+  });
+
   test('is removed when kube-proxy is killed, and returns with it', async () => {
     for (const proxy of cluster.proxies.values()) await proxy.kill();
     await eventually(() => expect(pool.holders()).toEqual([]));

@@ -29,7 +29,14 @@ export async function announceApi(options: ApiAnnouncerOptions, signal: AbortSig
         await client.raw({ method: 'GET', path: '/readyz', timeoutMs: probeTimeoutMs, signal });
         failures = 0;
       } catch (error) {
-        if (++failures === failureThreshold) log.warn({ err: error, address }, 'apiserver of this host is not ready');
+        if (signal.aborted) return;
+        const isStopping = (error as Error).message.includes(`[-]${loadBalancer.apiHandOverCheck} `);
+        if (isStopping && failures < failureThreshold) {
+          failures = failureThreshold;
+          announcer.requestHandOver();
+        } else if (++failures === failureThreshold) {
+          log.warn({ err: error, address }, 'apiserver of this host is not ready');
+        }
       }
       announcer.notify();
       await pause(probeMs, signal);

@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
 import { type Lease, leases } from '@wherry/api';
-import { familyOf, runProgram } from '@wherry/basics';
+import { familyOf, poll, runProgram } from '@wherry/basics';
 import { formatMicroTime, Informer, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import { hostCidr } from '../core/family.ts';
@@ -29,6 +29,8 @@ const repeatMs = 30_000;
  * them.
  */
 const afterFailureMs = 5_000;
+/** Time for which a hand-over waits for another node. It is shorter than the lifetime of a renewed address. */
+const handOverMs = 2_500;
 
 export interface AnnouncerOptions {
   readonly client: RestClient;
@@ -55,6 +57,7 @@ export class Announcer {
   readonly #announcedMs = new Map<string, number>();
   readonly #written = new Map<string, Lease>();
   #failedMs = -Infinity;
+  #isHandOverDue = false;
   readonly #needed = Promise.withResolvers<void>();
   #wake: () => void = () => undefined;
 
@@ -88,23 +91,34 @@ export class Announcer {
     this.#wake();
   }
 
+  /** Gives the addresses to other nodes without a gap. Call this when they will soon stop working on this node. */
+  requestHandOver(): void {
+    this.#isHandOverDue = true;
+    this.#wake();
+  }
+
+  /** Announces addresses until the signal aborts, and then hands them over. */
   async run(signal: AbortSignal): Promise<void> {
     signal.addEventListener('abort', () => this.#needed.resolve(), { once: true });
     await this.#needed.promise;
     if (signal.aborted) return;
-    await Promise.all([this.#informer.run(signal), this.#work(signal)]);
+    const done = new AbortController();
+    const working = this.#work(signal, done.signal).finally(() => done.abort());
+    await Promise.all([this.#informer.run(done.signal), working]);
   }
 
-  async #work(signal: AbortSignal): Promise<void> {
+  /** @param requests outlasts `signal`, because a hand-over needs the outcome of the last write */
+  async #work(signal: AbortSignal, requests: AbortSignal): Promise<void> {
     await this.#informer.waitForSync(signal);
     while (!signal.aborted) {
       const woken = new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
+      if (this.#isHandOverDue) await this.#handOver(requests);
       const { steps, waitMs: stepMs } = nextLeaseSteps(this.#state(), performance.now());
       const failureMs = this.#failedMs + afterFailureMs - performance.now();
       const waitMs = failureMs > 0 ? Math.min(failureMs, stepMs) : stepMs;
-      await this.#take(steps, signal);
+      await this.#take(steps, requests);
       const timer = new AbortController();
       const waited = sleep(steps.length > 0 ? 0 : waitMs, undefined, {
         signal: AbortSignal.any([signal, timer.signal]),
@@ -113,6 +127,33 @@ export class Announcer {
       await Promise.race([woken, waited.catch(() => undefined)]);
       timer.abort();
     }
+    await this.#handOver(requests);
+  }
+
+  /** Releases the Leases, and keeps each address on the interface until another node has taken its Lease. */
+  async #handOver(signal: AbortSignal): Promise<void> {
+    this.#isHandOverDue = false;
+    const { node, addresses, log } = this.#options;
+    const holderOf = (address: string): string => this.#seen.get(address)?.holder ?? '';
+    const isTaken = (address: string): boolean => !['', node].includes(holderOf(address));
+    const hold = (address: string): LeaseStep => ({ address, action: 'hold' });
+    const own = [...addresses().keys()].filter((address) => holderOf(address) === node);
+    await this.#take(own.map(hold), signal);
+    const limit = AbortSignal.timeout(handOverMs);
+    const offer = async (address: string): Promise<boolean> => {
+      if (holderOf(address) === node && !limit.aborted)
+        await this.#release(address, limit).catch((error: unknown) => {
+          this.#written.delete(address);
+          log.warn({ err: error, address }, 'could not release the lease of a load balancer address');
+        });
+      if (!isTaken(address)) return false;
+      await this.#removeAddress(address);
+      log.info({ address, node: holderOf(address) }, 'address handed over');
+      return true;
+    };
+    await Promise.all(own.map((address) => poll(() => offer(address), { timeoutMs: handOverMs, intervalMs: 100 })));
+    // Without another node, an address stays for its lifetime, which bridges a quick restart.
+    await this.#take(own.filter((address) => holderOf(address) === '').map(hold), signal);
   }
 
   #state(): AnnouncerState {
@@ -200,23 +241,12 @@ export class Announcer {
 
   async #giveUp({ address, action }: LeaseStep, signal: AbortSignal): Promise<void> {
     this.#start(address);
-    const device = findInterfaceFor(address, networkInterfaces());
-    // The address is removed first, because other nodes take it as soon as the Lease is free. The command fails if the
-    // address has already expired.
-    if (this.#seen.get(address)?.holder === this.#options.node && device !== undefined)
-      await runIp([`address del ${hostCidr(address)} dev ${device}`]).catch((error: unknown) =>
-        this.#options.log.info(
-          { err: error, address, device },
-          'could not remove a load balancer address, which has expired or soon will',
-        ),
-      );
+    // The address is removed first, because other nodes take it as soon as the Lease is free.
+    if (this.#seen.get(address)?.holder === this.#options.node) await this.#removeAddress(address);
     const resource = this.#options.client.resource(leases);
     const current = this.#current(address);
     if (current === undefined) return void this.#seen.delete(address);
-    if (action === 'release') {
-      const spec = { ...current.spec, holderIdentity: '', renewTime: formatMicroTime(Date.now()) };
-      return this.#see(await resource.update({ ...current, spec }, requestOptions(this.#options, signal)));
-    }
+    if (action === 'release') return this.#release(address, signal);
     const { uid, resourceVersion } = current.metadata;
     await resource
       .delete(leaseNameOf(address), {
@@ -228,6 +258,27 @@ export class Announcer {
       });
     this.#seen.delete(address);
     this.#written.delete(address);
+  }
+
+  async #release(address: string, signal: AbortSignal): Promise<void> {
+    const { client, node } = this.#options;
+    const current = this.#current(address);
+    if (current?.spec.holderIdentity !== node) return;
+    const spec = { ...current.spec, holderIdentity: '', renewTime: formatMicroTime(Date.now()) };
+    const released = await client.resource(leases).update({ ...current, spec }, requestOptions(this.#options, signal));
+    // The watch may already have shown the next holder.
+    if (this.#seen.get(address)?.holder === node) this.#see(released);
+  }
+
+  async #removeAddress(address: string): Promise<void> {
+    const device = findInterfaceFor(address, networkInterfaces());
+    if (device === undefined) return;
+    await runIp([`address del ${hostCidr(address)} dev ${device}`]).catch((error: unknown) =>
+      this.#options.log.info(
+        { err: error, address, device },
+        'could not remove a load balancer address, which has expired or soon will',
+      ),
+    );
   }
 
   #start(address: string): number {

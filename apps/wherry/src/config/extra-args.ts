@@ -27,6 +27,7 @@ const managed: Readonly<Record<DaemonName, Readonly<Record<string, string>>>> = 
     'check-stored-values': 'Wherry uses it before a restart',
     'secure-port': port,
     'advertise-address': node,
+    'announced-address': 'use announceEndpoint',
     'service-cluster-ip-range': 'use networking.serviceSubnet',
     'backup-interval': 'use the setting backup.interval',
     'backup-retention': 'use the setting backup.retention',

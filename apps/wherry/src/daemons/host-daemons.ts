@@ -44,7 +44,7 @@ export function hostDaemons(paths: ClusterPaths, host: Host): Component[] {
   const extraArgs = extraArgsOf(host, paths);
   const ruleFlags = proxyModeOf(host.cluster) === 'nftables' ? ['--pod-network-rules=nftables'] : [];
   return [
-    ...members.map((member) => withRequiredStore(apiserverComponent(paths, settings, member))),
+    ...members.map((member) => withHandOver(host, withRequiredStore(apiserverComponent(paths, settings, member)))),
     ...replicas.map((_, index) => controllerManagerComponent(paths, settings, index)),
     ...replicas.map((_, index) => schedulerComponent(paths, index)),
     kubeletComponent(paths, settings, [...kubeletFlags(paths, host), ...ruleFlags, ...fallbackFlags(host)]),
@@ -87,6 +87,12 @@ function storeMembers(host: Host): StoreMember[] {
     state: index === 0 ? 'new' : 'existing',
     ...host.store,
   }));
+}
+
+function withHandOver({ cluster }: Host, apiserver: Component): Component {
+  const address = announcedAddress(cluster);
+  if (address === undefined) return apiserver;
+  return { ...apiserver, args: [...apiserver.args, `--announced-address=${address}`] };
 }
 
 function announcementFlags(host: Host): string[] {

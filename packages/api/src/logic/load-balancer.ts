@@ -21,6 +21,8 @@ export const loadBalancer = {
   leaseNamespace: 'load-balancer-leases',
   /** Namespace of the Lease for the announced address of the API. It does not belong to an add-on. */
   apiLeaseNamespace: 'api-endpoint-lease',
+  /** The readiness check that fails while an apiserver waits for kube-proxy to hand that address over. */
+  apiHandOverCheck: 'address-hand-over',
   /** Annotation of the Nodes of control planes with that address, which the pool does not give out. */
   apiAddressAnnotation: 'wherry.io/api-address',
   /**

@@ -5,6 +5,7 @@ import { loadKubeconfig, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import { apiPort } from '../../config/cluster-configuration.ts';
 import { hostControlPlane, type Host, knownStoreEndpoints } from '../../config/host.ts';
+import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import { answeringRuntime, findUpRuntime } from '../../host/choose-runtime.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { hasHadStore, readHost, hostRecordPath } from '../../host/host.ts';
@@ -51,6 +52,11 @@ export async function reset(options: ResetOptions): Promise<void> {
   const isMember = host?.complete ?? (existsSync(hostRecordPath(paths)) || !existsSync(upSettingsPath(paths)));
   let mayHaveLastCopy = isMember && (hasHadStore(paths) || hasStoreData(paths));
   if (host?.role === 'control-plane' && host.store !== undefined) {
+    // kube-proxy needs this host's apiserver for the hand-over, and the apiserver ends with its member of the store.
+    if (host.cluster.announceEndpoint === true)
+      await step('address of the API', async () => {
+        await chooseServiceManager(paths).stop('kube-proxy');
+      });
     const leaving = async (): Promise<string> => {
       const access = { pki: paths.pki, endpoints: knownStoreEndpoints(host), 'command-timeout': storeTimeoutMs };
       const left = await leaveStore(access, leavingMember(host));

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { makeCluster } from '../../harness/hosts/cluster.ts';
 import { startHosts } from '../../harness/hosts/hosts.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
 
 test.each([
@@ -26,4 +27,5 @@ test.each([
   const [, command = ''] = /"wherry (settings set kubelet.network-mtu=\d+)"/.exec(stdout) ?? expect.fail(stdout);
   for (const host of hosts.all) await host.wherryOk(command.split(' '));
   await expectHealthy();
+  await expectQuietJournals(hosts.all);
 });

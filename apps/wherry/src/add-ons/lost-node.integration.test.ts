@@ -25,7 +25,7 @@ const cordon = (name: string, unschedulable: boolean) =>
 async function expectDnsOn(names: string[]): Promise<void> {
   await eventually(async () => {
     const found = (await listPods()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-    expect(found.map(({ spec }) => spec.nodeName).toSorted()).toEqual(names);
+    expect(found.map(({ spec }) => spec.nodeName ?? '').toSorted()).toEqual(names);
     expect(found.every(isPodReady)).toBe(true);
   });
 }

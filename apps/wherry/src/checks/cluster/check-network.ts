@@ -40,12 +40,12 @@ export async function checkOtherNodes(host: Host, nodes: readonly Node[]): Promi
   const checks = [
     // With WireGuard, these ports are reached through the pod network.
     ...(backend === 'wireguard' ? [] : [checkKubeletPorts(host, others), checkKubeProxyPorts(others)]),
-    ...families.map((family) => {
+    ...families.map(async (family) => {
       const source = own === undefined ? undefined : gatewayOf(own, family);
       // The network of an add-on need not have an address of the node in its range.
       if (source === undefined || backend === 'none') return undefined;
       const check = family === families[0] ? 'pod traffic' : `pod traffic, IPv${family}`;
-      return checkPodTraffic(check, others, source, backend);
+      return await checkPodTraffic(check, others, source, backend);
     }),
   ];
   return (await Promise.all(checks)).filter((found) => found !== undefined);

@@ -6,6 +6,7 @@ import { type Cluster, makeCluster } from '../../harness/hosts/cluster.ts';
 import { restart } from '../../harness/hosts/daemons.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
 
 let hosts: Hosts;
@@ -54,3 +55,5 @@ test.each<[string, (host: Host) => Promise<unknown>]>([
   await eventually(() => expect(released).toContain(holder.name));
   await eventually(() => hosts.outside.ok(['curl', '-sfk', '--max-time', '5', `https://${address}:6443/readyz`]));
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));

@@ -219,7 +219,7 @@ test.each([
     expect(command).toContain(`--proxy-mode=${value}`);
     expect(flagsOf(host, 'kubelet').includes('--pod-network-rules=nftables')).toBe(hasNftables);
     const template = readFileSync(deployFilePath('systemd/kube-proxy.service'), 'utf8');
-    const unit = renderUnit(template, { home: '/a', state: '/a', outputFolders: [], command, environment: {} });
+    const unit = renderUnit(template, { home: '/a', command, environment: {} });
     expect(/^ExecStartPre=.*modprobe ip_vs$/m.test(unit)).toBe(loadsIpvs);
   },
 );

@@ -121,7 +121,7 @@ class Recorders {
   constructor(client: RestClient, log: Logger, clock: Clock | undefined) {
     this.#client = client;
     this.#log = log;
-    this.#now = clock && (() => clock.epochMs() + (performance.now() % 1));
+    this.#now = clock && (() => clock.epochMs());
   }
 
   of(component: string): EventRecorder {

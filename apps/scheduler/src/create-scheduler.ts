@@ -50,7 +50,7 @@ export async function createScheduler(options: CreateSchedulerOptions): Promise<
       configuration.profiles.map(({ schedulerName }) => schedulerName),
       (schedulerName) =>
         new EventRecorder(client, schedulerName, {
-          now: clock && (() => clock.epochMs() + (performance.now() % 1)),
+          now: clock && (() => clock.epochMs()),
           onError: (error) => log.warn({ err: error }, 'event not written'),
         }),
     );

@@ -57,7 +57,9 @@ export class HostsProvider implements CloudProvider {
     };
     context.onChange(onChange);
     this.#kubeProxies = new KubeProxies(options.kubeProxyPort);
-    this.#events = new EventRecorder(client, 'cloud-controller-manager');
+    this.#events = new EventRecorder(client, 'cloud-controller-manager', {
+      onError: (error) => log.warn({ err: error }, 'event not written'),
+    });
     this.#config = new Informer(client, configMaps, {
       namespace: poolConfig.namespace,
       fieldSelector: `metadata.name=${poolConfig.name}`,

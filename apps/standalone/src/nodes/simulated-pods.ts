@@ -102,11 +102,7 @@ export class SimulatedPods {
     this.informer.addHandler({ onAdd, onUpdate: (_, pod) => enqueue(pod), onDelete: enqueue });
     if (settings.isRealistic !== true) return;
     const onError = (error: unknown): void => log.warn({ err: error }, 'event not written');
-    // The name of an event contains its time, which must differ between the events of one millisecond.
-    const recorder = new EventRecorder(client, 'kubelet', {
-      now: () => clock.epochMs() + (performance.now() % 1),
-      onError,
-    });
+    const recorder = new EventRecorder(client, 'kubelet', { now: () => clock.epochMs(), onError });
     this.#realism = { configMaps: new Informer(client, configMaps), secrets: new Informer(client, secrets), recorder };
     const handler = {
       onAdd: (object: KubeObject) => this.#retry(object),

@@ -15,7 +15,7 @@ test('creates an event for a new message', () => {
   expect(result).toMatchObject({
     action: 'create',
     event: {
-      metadata: { name: `p.${(BigInt(start) * 1_000_000n).toString(16)}`, namespace: 'n' },
+      metadata: { name: expect.stringMatching(/^p\.[0-9a-f]{16}$/), namespace: 'n' },
       count: 1,
       firstTimestamp: '2026-01-02T03:04:05Z',
       lastTimestamp: '2026-01-02T03:04:05Z',
@@ -64,4 +64,19 @@ test('limits the events of one object to 25 at once and then one in five minutes
   expect(correlator.correlate(reported('m'), start + 299_000).action).toBe('drop');
   expect(correlator.correlate(reported('m'), start + 301_000).action).toBe('patch');
   expect(correlator.correlate(reported('m'), start + 302_000).action).toBe('drop');
+});
+
+test('events of one tick have different names in their order, also from two components', () => {
+  const first = new EventCorrelator();
+  const names = [first, first, new EventCorrelator(), first].map((correlator, index) => {
+    const write = correlator.correlate(reported(`m${index}`), start);
+    return write.action === 'create' && write.event.metadata.name;
+  });
+  expect([...new Set(names)].sort()).toEqual(names);
+});
+
+test('a burst of normal events does not suppress a warning', () => {
+  const correlator = new EventCorrelator();
+  for (let i = 0; i < 30; i++) correlator.correlate({ ...reported('m'), type: 'Normal' }, start);
+  expect(correlator.correlate(reported('m'), start).action).toBe('create');
 });

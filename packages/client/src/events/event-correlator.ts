@@ -38,7 +38,7 @@ interface TokenBucket {
 /**
  * Reduces the number of events, with client-go's rules. A repeated event increases the count of the first one. More
  * than ten different messages with the same reason within ten minutes are combined into one event. An object with a
- * burst of 25 events gets one further event every five minutes.
+ * burst of 25 events of one type gets one further event every five minutes.
  */
 export class EventCorrelator {
   readonly #similar = new Map<string, SimilarEvents>();
@@ -54,7 +54,7 @@ export class EventCorrelator {
     ]);
     const message = this.#aggregate(aggregateKey, reported.message, nowMs);
     const key = message === reported.message ? `${aggregateKey} ${message}` : aggregateKey;
-    if (!this.#takeToken(JSON.stringify([reported.source, referenceKey(reported.object)]), nowMs))
+    if (!this.#takeToken(JSON.stringify([reported.source, referenceKey(reported.object), reported.type]), nowMs))
       return { action: 'drop' };
     const previous = this.#written.get(key);
     if (previous === undefined) {
@@ -99,7 +99,7 @@ function newEvent(reported: ReportedEvent, nowMs: number): Event {
   return {
     apiVersion: 'v1',
     kind: 'Event',
-    metadata: { name: `${reported.object.name}.${nanoseconds(nowMs).toString(16)}`, namespace },
+    metadata: { name: `${reported.object.name}.${uniqueNanoseconds(nowMs).toString(16)}`, namespace },
     involvedObject: reported.object,
     reason: reported.reason,
     message: reported.message,
@@ -113,8 +113,14 @@ function newEvent(reported: ReportedEvent, nowMs: number): Event {
   };
 }
 
-function nanoseconds(ms: number): bigint {
-  return BigInt(Math.floor(ms)) * 1_000_000n + BigInt(Math.floor((ms % 1) * 1_000_000));
+/** The time in the name of the last event. All components of a process share it, because they can share one clock. */
+let lastNanoseconds = 0n;
+
+/** Returns a later time with each call, although a browser rounds its clock and a simulated clock can stand still. */
+function uniqueNanoseconds(ms: number): bigint {
+  const now = BigInt(Math.floor(ms)) * 1_000_000n + BigInt(Math.floor((ms % 1) * 1_000_000));
+  lastNanoseconds = now > lastNanoseconds ? now : lastNanoseconds + 1n;
+  return lastNanoseconds;
 }
 
 /**

@@ -62,8 +62,25 @@ test('reports once that new events are dropped while too many wait', async () =>
 test('limits the wait for an unreachable server', async () => {
   await using server = await startFakeServer(() => undefined);
   await using client = new RestClient(server.config);
-  const recorder = new EventRecorder(client, 'test');
+  const recorder = new EventRecorder(client, 'test', { onError: () => undefined });
   recorder.event(pod, 'Normal', 'A', 'b');
   await recorder.flush(20);
   await eventually(() => server.requests.length === 1);
+});
+
+test.each([
+  ['reports a name that is taken', 0, 1],
+  ['accepts that an attempt with an unknown outcome has written the event', 1, 0],
+])('%s', async (_, failures, errorCount) => {
+  let requests = 0;
+  await using server = await startFakeServer((_request, response) => {
+    if (requests++ < failures) sendJson(response, 500, failure(500, 'InternalError'));
+    else sendJson(response, 409, failure(409, 'AlreadyExists'));
+  });
+  await using client = new RestClient(server.config);
+  const errors: unknown[] = [];
+  const recorder = new EventRecorder(client, 'test', { onError: (error) => void errors.push(error) });
+  recorder.event(pod, 'Normal', 'A', 'b');
+  await recorder.flush(60_000);
+  expect(errors).toHaveLength(errorCount);
 });

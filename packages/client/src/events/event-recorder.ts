@@ -10,11 +10,12 @@ import type { RestClient } from '../rest/rest-client.ts';
 
 export interface EventRecorderOptions {
   readonly host?: string | undefined;
-  /**
-   * Returns the current time in milliseconds since the epoch, with fractions, because event names contain nanoseconds.
-   */
+  /** Returns the current time in milliseconds since the epoch. */
   readonly now?: (() => number) | undefined;
-  /** Called for each Event that could not be written, and once when Events are dropped because too many wait. */
+  /**
+   * Called for each Event that could not be written, and once when Events are dropped because too many wait. The
+   * default prints a warning.
+   */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
@@ -53,7 +54,7 @@ export class EventRecorder {
     this.#events = client.resource(events);
     this.#source = options.host === undefined ? { component } : { component, host: options.host };
     this.#now = options.now ?? (() => performance.timeOrigin + performance.now());
-    this.#onError = options.onError ?? (() => undefined);
+    this.#onError = options.onError ?? ((error) => process.emitWarning(`event not written: ${String(error)}`));
   }
 
   event(object: KubeObject | ObjectReference, type: 'Normal' | 'Warning', reason: string, message: string): void {
@@ -110,6 +111,8 @@ export class EventRecorder {
         await this.#write(next);
         return;
       } catch (error) {
+        // The previous attempt has written the Event, but its response was lost.
+        if (attempts > 1 && isAlreadyExists(error)) return;
         const final = error instanceof StatusError && error.code < 500 && error.code !== 429;
         if (final || attempts >= maxAttempts) {
           this.#onError(error);
@@ -132,11 +135,6 @@ export class EventRecorder {
         if (!isNotFound(error)) throw error;
       }
     }
-    try {
-      await this.#events.create(event);
-    } catch (error) {
-      // The name is unique, so this is the same Event, written by an attempt whose response was lost.
-      if (!isAlreadyExists(error)) throw error;
-    }
+    await this.#events.create(event);
   }
 }

@@ -22,6 +22,7 @@ export * from './runtime-socket.ts';
 export * from './shared-mount.ts';
 export * from './shell-word.ts';
 export { decodeText, readTextFile, readTextFileSync, TextEncodingError } from './text-file.ts';
+export * from './tmpfs-noswap.ts';
 export * from './tracing-hook.ts';
 export { checkServerIdentity, trustAnchors, type TrustAnchors } from './trust-anchors.ts';
 export * from './varint.ts';

@@ -1,6 +1,6 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { parseMountTable, runProgram } from '@wherry/basics';
+import { parseMountTable, runProgram, supportsTmpfsNoswap } from '@wherry/basics';
 import { ignoreMissing } from '../../files.ts';
 import { VolumeError } from './volume-error.ts';
 
@@ -43,6 +43,17 @@ export async function mount({ flags, source, dir, ...options }: Mount): Promise<
   if (!(await isMounted(dir))) throw new VolumeError(`mount succeeded, but nothing is mounted at ${dir}`);
 }
 
+let noswapSupport: Promise<boolean> | undefined;
+
+/** Reports whether volumes in memory stay out of the swap space. The first call tests this below a directory. */
+export function canPreventSwapping(parent: string): Promise<boolean> {
+  noswapSupport ??= supportsTmpfsNoswap(parent).catch((error: unknown) => {
+    noswapSupport = undefined;
+    throw error;
+  });
+  return noswapSupport;
+}
+
 /**
  * Mounts a tmpfs, unless the directory is a mount point already. Returns whether this call mounted it. The directory
  * can exist without the mount, because a reboot removes only the mount.
@@ -51,7 +62,8 @@ export async function mount({ flags, source, dir, ...options }: Mount): Promise<
 export async function mountTmpfs(dir: string, sizeBytes: number): Promise<boolean> {
   if (await isMounted(dir)) return false;
   const size = sizeBytes > 0 ? ['-o', `size=${sizeBytes}`] : [];
-  await mount({ flags: ['-t', 'tmpfs', ...size], source: 'tmpfs', dir });
+  const noswap = (await canPreventSwapping(dirname(dir))) ? ['-o', 'noswap'] : [];
+  await mount({ flags: ['-t', 'tmpfs', ...size, ...noswap], source: 'tmpfs', dir });
   return true;
 }
 

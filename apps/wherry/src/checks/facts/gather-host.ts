@@ -1,8 +1,8 @@
 import { lookup } from 'node:dns/promises';
 import { accessSync, constants, existsSync, readFileSync, statfsSync } from 'node:fs';
-import { cpus, hostname, networkInterfaces, release, totalmem } from 'node:os';
+import { cpus, hostname, networkInterfaces, release, tmpdir, totalmem } from 'node:os';
 import { dirname } from 'node:path';
-import { runProgram } from '@wherry/basics';
+import { ProgramError, runProgram, supportsTmpfsNoswap } from '@wherry/basics';
 import { succeeds } from '../../host/expected-errors.ts';
 import { findPackageManager, isOnPath } from '../../host/packages.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
@@ -47,6 +47,7 @@ export async function gatherHost(question: HostQuery): Promise<HostFacts> {
     packageManager: findPackageManager(),
     portsTaken: findPortsInUse(ports, paths),
     memory: { totalBytes: totalmem(), swapBytes: swapBytes() },
+    canSwapSecrets: await canSwapSecrets(),
     enforcesSeLinux: readFileIfExists('/sys/fs/selinux/enforce')?.trim() === '1',
     cpus: cpus().length,
     disks: gatherDisks(paths, engine),
@@ -79,6 +80,17 @@ async function addressesOf(name: string): Promise<string[]> {
     setTimeout(() => resolve([]), lookupTimeoutMs).unref();
   });
   return await Promise.race([found, late]);
+}
+
+async function canSwapSecrets(): Promise<boolean | undefined> {
+  if (swapBytes() === 0) return false;
+  try {
+    return !(await supportsTmpfsNoswap(tmpdir()));
+  } catch (error) {
+    // The test needs root and a writable disk, which other checks report.
+    if (error instanceof ProgramError || (error as NodeJS.ErrnoException).syscall === 'mkdtemp') return undefined;
+    throw error;
+  }
 }
 
 function swapBytes(): number {

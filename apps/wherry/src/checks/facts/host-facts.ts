@@ -19,6 +19,8 @@ export interface HostFacts {
   /** Required ports that are already in use. */
   portsTaken: readonly PortInUse[];
   memory: { totalBytes: number; swapBytes: number };
+  /** Whether the host has swap space, and cannot keep a tmpfs out of it; undefined if this could not be tested. */
+  canSwapSecrets?: boolean | undefined;
   enforcesSeLinux?: boolean;
   cpus: number;
   disks: readonly DiskFacts[];

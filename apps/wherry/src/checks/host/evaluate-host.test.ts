@@ -110,11 +110,20 @@ describe('evaluating the facts of a host', () => {
       'swap without a limit',
       {
         memory: { ...healthyHost.memory, swapBytes: gib },
+        canSwapSecrets: false,
         engine: { ...healthyHost.engine, swapLimit: false } as never,
       },
       'swap',
       false,
       /1\.0 GiB of swap/,
+    ],
+    ['swap without noswap', { canSwapSecrets: true }, 'Secrets', false, /written to the swap space/],
+    [
+      'swap and an old kernel',
+      { kernel: '6.1.0', memory: { totalBytes: gib, swapBytes: gib } },
+      'Secrets',
+      false,
+      /noswap/,
     ],
     ['SELinux', { enforcesSeLinux: true }, 'SELinux', false, /persistent volumes get no labels/],
     [

@@ -12,6 +12,8 @@ const gib = 1 << 30;
 /** Minimum version of the Docker API. Docker 20.10 introduced it. */
 const minEngineApi = [1, 41];
 const minKernel = [4, 19];
+const minNoswapKernel = [6, 4];
+const disableSwap = 'disable swap with "swapoff -a", and remove it from /etc/fstab';
 /** Shares of free disk space below which the kubelet evicts pods: nodefs.available and imagefs.available. */
 const minFreeShare = { data: 0.1, images: 0.15 } as const;
 const minMemoryBytes = { 'control-plane': 0.9 * gib, worker: 0.45 * gib };
@@ -41,6 +43,7 @@ export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker')
     ...checkPorts(facts),
     checkMemory(facts, minMemoryBytes[role]),
     checkSwap(facts),
+    ...checkSwappedSecrets(facts),
     ...checkSeLinux(facts),
     ...checkDisks(facts),
     checkNodeName(facts),
@@ -211,8 +214,17 @@ function checkSwap({ memory: { swapBytes }, engine }: HostFacts): Finding {
   return finding('swap', swapBytes === 0 || isLimited, {
     found: swapBytes === 0 ? 'off' : `${formatGib(swapBytes)}; kubelet.swap-behavior decides which pods use it`,
     problem: `${formatGib(swapBytes)} of swap is enabled, and the kernel cannot limit it: pods that reach their memory limit may become slow instead of being restarted`,
-    remedy: 'disable swap with "swapoff -a", and remove it from /etc/fstab',
+    remedy: disableSwap,
   });
+}
+
+function checkSwappedSecrets({ canSwapSecrets, memory, kernel }: HostFacts): Finding[] {
+  const isOld = isOlder(versionNumbers(kernel), minNoswapKernel);
+  const isAtRisk = canSwapSecrets ?? (memory.swapBytes > 0 && isOld);
+  const problem =
+    'the Secrets and tokens of pods can be written to the swap space, because tmpfs lacks the option noswap';
+  const remedy = isOld ? `${disableSwap}; or install Linux ${minNoswapKernel.join('.')} or newer` : disableSwap;
+  return isAtRisk ? [{ check: 'Secrets', ok: false, fatal: false, problem, remedy }] : [];
 }
 
 function checkSeLinux({ enforcesSeLinux }: HostFacts): Finding[] {

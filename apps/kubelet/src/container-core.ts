@@ -6,7 +6,7 @@ export { createHostsFile } from './network/pod-files.ts';
 export { createPodResolvConf } from './network/resolv-conf.ts';
 export { podNames } from './pod/settings/hostname.ts';
 export { Prober } from './probes/prober.ts';
-export { resolveContainerPort, type ProbeOutcome } from './probes/probe-state.ts';
+export { httpFallbackMessage, ProbeError, resolveContainerPort, type ProbeOutcome } from './probes/probe-state.ts';
 export { configMapPlugin } from './volumes/config-map.ts';
 export { downwardApiPlugin } from './volumes/downward-api.ts';
 export { findVolumeReferences } from './volumes/objects/config-objects.ts';

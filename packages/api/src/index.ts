@@ -101,5 +101,6 @@ export {
   storageClassOf,
   volumeAnnotations,
   volumeMismatchReason,
+  withoutUnusedVolumes,
 } from './logic/volume-binding.ts';
 export { apiVersionOf, splitApiVersion, type Column, type Resource, type ResourceRules } from './resource.ts';

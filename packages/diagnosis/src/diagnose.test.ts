@@ -106,7 +106,8 @@ const multiAttach = 'Multi-Attach error for volume "disk" Volume is already used
 
 function podWithVolume(name: string, nodeName: string, phase: string) {
   const conditions = [{ type: 'Ready', status: phase === 'Running' ? 'True' : 'False' }];
-  return object(name, { spec: { nodeName, containers: [], volumes }, status: { phase, conditions } });
+  const containers = [{ name: 'app', volumeMounts: [{ name: 'v', mountPath: '/data' }] }];
+  return object(name, { spec: { nodeName, containers, volumes }, status: { phase, conditions } });
 }
 
 /** Diagnoses the pending pod `new`, which has these events, the oldest first. */
@@ -198,4 +199,38 @@ test.each([
   });
   const found = diagnose(snapshot).find(({ reason }) => reason === 'WebhookFails');
   expect(found?.repair.includes('failurePolicy')).toBe(isOffered);
+});
+
+test('volumes that no container mounts are not the reason why a pod waits', async () => {
+  const waiting = { reason: 'CreateContainerConfigError', message: 'secret "login" not found' };
+  const unused = [...volumes, { name: 'spare', secret: { secretName: 'spare' } }];
+  const pod = { ...waitingPod('p', waiting), spec: { nodeName: 'n', containers: [{ name: 'app' }], volumes: unused } };
+  const involvedObject = { kind: 'Pod', name: 'p', namespace: 'shop' };
+  const events = [object('e', { involvedObject, reason: 'FailedAttachVolume', message: multiAttach })];
+  const findings = diagnose(await read({ pods: [pod], events, persistentvolumeclaims: [boundClaim] }));
+  expect(findings.map(({ reason }) => reason)).toEqual(['MissingSecret']);
+  expect(JSON.stringify(findings)).not.toContain('spare');
+});
+
+test.each([
+  ['Liveness', true, '00:59', [/is not checked, because its liveness probe cannot be carried out: no such program/]],
+  ['Startup', false, '00:59', [/is not ready, because its startup probe cannot be carried out/]],
+  ['Liveness', true, '00:30', []],
+])('a %s probe that errored is reported while that lasts (ready: %s, at %s)', async (kind, ready, time, causes) => {
+  const containers = [{ name: 'app', [`${kind.toLowerCase()}Probe`]: { exec: { command: ['check'] } } }];
+  const state = { running: { startedAt: creationTimestamp } };
+  const status = {
+    phase: 'Running',
+    conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }],
+    containerStatuses: [{ name: 'app', restartCount: 0, ready, started: ready, state }],
+  };
+  const event = object('e', {
+    involvedObject: { kind: 'Pod', name: 'p', namespace: 'shop', fieldPath: 'spec.containers{app}' },
+    reason: 'Unhealthy',
+    message: `${kind} probe errored and resulted in unknown state: no such program: OCI runtime exec failed`,
+    lastTimestamp: `2026-01-01T${time}:00Z`,
+  });
+  const pods = [object('p', { spec: { nodeName: 'n', containers }, status })];
+  const findings = diagnose(await read({ pods, events: [event] }));
+  expect(findings.map(({ cause }) => cause)).toEqual(causes.map((cause) => expect.stringMatching(cause)));
 });

@@ -106,6 +106,27 @@ test('the probes of a server notice a wrong port or path, a removed page and a k
   await user.sees('get pod right', /1\/1 +Running +1 /);
 });
 
+test('probes without a result, the status code of a hook and unused volumes do not disturb a pod', async () => {
+  await using user = await startLearner();
+  const livenessProbe = { httpGet: { port: 'www' } };
+  const volumes = [
+    { name: 'secret', secret: { secretName: 'absent' } },
+    { name: 'claim', persistentVolumeClaim: { claimName: 'absent' } },
+  ];
+  const lifecycle = { preStop: { httpGet: { port: 80, path: '/absent' } } };
+  await user.apply(
+    pod('port', { image: 'nginx', livenessProbe }),
+    pod('placeholder', { image: 'example/app', livenessProbe }),
+    pod('program', { ...idle, livenessProbe: { exec: { command: ['chek'] } } }),
+    pod('unused', { image: 'nginx', lifecycle }, { volumes, nodeName: 'node-0' }),
+  );
+  await user.wait('90s');
+  expect(await user.kubectl('get pods')).toMatch(/(1\/1 +Running +0.*){4}/s);
+  await user.kubectl('delete pod unused');
+  await user.sees('events', /(Liveness probe errored and resulted in unknown state.*){3}/s);
+  expect(await user.kubectl('events')).not.toContain('FailedPreStopHook');
+});
+
 test('hooks run around the program, which receives the stop signal', async () => {
   await using user = await startLearner();
   const hook = (script: string) => ({ exec: { command: ['sh', '-c', script] } });

@@ -73,7 +73,10 @@ export function claim(name: string, spec: object = {}): Manifest {
 }
 
 export function withClaim(claimName: string): PodParts {
-  return { pod: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] } };
+  return {
+    pod: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] },
+    container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+  };
 }
 
 export function withVolume(source: object): PodParts {

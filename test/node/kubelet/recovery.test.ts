@@ -15,6 +15,8 @@ const health = async (path: string) => (await fetch(`http://${nodeAddress}:10248
 
 beforeAll(async () => {
   node = await startKubeletNode([`--healthz-bind-address=${nodeAddress}`, '--relist-period=1s']);
+  await node.runtime.kill();
+  await node.runtime.start('--live-restore');
   await node.startKubelet();
   const volumeMounts = [{ name: 'data', mountPath: '/data' }];
   await node.create('keep', {
@@ -86,4 +88,35 @@ test.each(['nft flush ruleset', 'iptables -F; iptables -t nat -F'])('the rules c
   expect(before).toContainEqual(expect.stringContaining('MASQUERADE'));
   await node.run('sh', '-c', flush);
   await eventually('the rules are back', async () => expect(await rules()).toEqual(before));
+});
+
+test('a volume is set up only when a container mounts it', async () => {
+  const volumes = [
+    { name: 'secret', secret: { secretName: 'absent' } },
+    { name: 'image', image: { reference: 'absent:1', pullPolicy: 'Never' } },
+    { name: 'late', downwardAPI: { items: [{ path: 'name', fieldRef: { fieldPath: 'metadata.name' } }] } },
+  ];
+  await node.create('unused', { volumes });
+  const { namespace } = (await node.pod('unused', isReady)).metadata;
+  const volumeMounts = [{ name: 'late', mountPath: '/late' }];
+  const ephemeralContainers = [{ name: 'debug', image: node.image, command: ['cat', '/late/name'], volumeMounts }];
+  const options = { type: 'strategic', namespace, subresource: 'ephemeralcontainers' } as const;
+  await node.client.resource(pods).patch('unused', { spec: { ephemeralContainers } }, options);
+  await node.pod('unused', ({ status }) => status?.ephemeralContainerStatuses?.[0]?.state?.terminated?.exitCode === 0);
+});
+
+test('a container survives the probes that are due while its runtime is away', async () => {
+  const exec = { command: ['sh', '-c', 'echo >> /dev/shm/probes; sleep 1'] };
+  const probe = { exec, periodSeconds: 1, timeoutSeconds: 60, failureThreshold: 1 };
+  const app = { name: 'app', image: node.image, command: ['sleep', '10000'] };
+  await node.create('probed', { containers: [{ ...app, livenessProbe: probe, readinessProbe: probe }] });
+  const before = await node.pod('probed', isReady);
+  await node.runtime.kill();
+  const message = await node.event('probed', 'Unhealthy', 'Liveness');
+  await node.runtime.start('--live-restore');
+  expect(message).toContain('probe errored');
+  const countProbes = async () => (await node.exec('probed', ['cat', '/dev/shm/probes'])).output.length;
+  const count = await countProbes();
+  await eventually('the probes run again', async () => expect(await countProbes()).toBeGreaterThan(count + 2));
+  expect((await node.pod('probed', isReady)).status).toEqual(before.status);
 });

@@ -250,6 +250,8 @@ describe.each(runtimeNames)('%s', (name) => {
       exitCode: 4,
       output: 'grün\n',
     });
+    await expect(runtime.execSync(id, ['absent'], 60_000)).rejects.toThrow('not found');
+    expect(await runtime.execSync(id, ['sh', '-c', 'exit 126'], 60_000)).toMatchObject({ exitCode: 126 });
     expect(await runtime.execSync(id, ['sleep', '999'], 1_000)).toBe('timeout');
     const processes = async () => runtime.execSync(id, ['sh', '-c', 'cat /proc/[0-9]*/cmdline'], 60_000);
     await eventually(async () => expect(JSON.stringify(await processes())).not.toContain('999'));

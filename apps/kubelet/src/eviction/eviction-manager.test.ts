@@ -138,3 +138,17 @@ test('all pods that exceed a limit of storage are evicted, without a shortage', 
   ]);
   expect(state.events).toEqual(['emptydirfs.limit', 'emptydirfs.limit']);
 });
+
+test('files that cannot be measured evict no pod, and do not prevent an eviction for memory', async () => {
+  const usage: EvictionManagerOptions['usage'] = async (pods, measured) => {
+    if (measured === 'files') throw new Error('no runtime');
+    return pods.map((pod) => ({ pod, containers: [], volumes: new Map(), processes: 0, inodes: 0 }));
+  };
+  const volumes = [{ name: 'v', emptyDir: { sizeLimit: '1' } }];
+  const { manager, state, evicted } = node({ a: 5 }, { volumes }, { usage });
+  await manager.check();
+  expect(evicted).toEqual([]);
+  state.memory = 99;
+  await manager.check();
+  expect(evicted).toHaveLength(1);
+});

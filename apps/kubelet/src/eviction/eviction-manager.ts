@@ -83,7 +83,12 @@ export class EvictionManager {
       now(),
     );
     if (String(before) !== String(this.conditions)) this.#options.conditionsChanged();
-    if (await this.#enforceLimits(observation.hasImageFs)) return;
+    try {
+      if (await this.#enforceLimits(observation.hasImageFs)) return;
+    } catch (error) {
+      // The sizes of files come from the runtime, which often stops responding when memory is short.
+      this.#options.log.warn({ err: error }, 'storage limits not checked');
+    }
     const [threshold] = this.#pressure.met;
     if (threshold !== undefined) await this.#relieve(threshold, observation);
   }

@@ -19,7 +19,9 @@ test('the volumes of claims are measured, except those of a file server', async 
   const manager = Object.assign(new VolumeManager(tmpdir()), { readyVolumes: () => ready });
   const claim = (name: string): Volume => ({ name, persistentVolumeClaim: { claimName: `${name}-claim` } });
   const volumes = [claim('data'), claim('shared'), claim('gone'), { name: 'cache', emptyDir: {} }];
-  const pod: Pod = { metadata: { name: 'web', namespace: 'shop', uid: 'u1' }, spec: { containers: [], volumes } };
+  const containers = [{ name: 'app', volumeMounts: volumes.map(({ name }) => ({ name, mountPath: `/${name}` })) }];
+  volumes.push(claim('unused'));
+  const pod: Pod = { metadata: { name: 'web', namespace: 'shop', uid: 'u1' }, spec: { containers, volumes } };
   const directories = async (measured: readonly string[]) => {
     expect(measured).toEqual([]);
     return new Map();

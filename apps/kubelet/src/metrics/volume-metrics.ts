@@ -1,4 +1,4 @@
-import type { Pod } from '@wherry/api';
+import { withoutUnusedVolumes, type Pod } from '@wherry/api';
 import { Gauge, type Registry } from '@wherry/daemon/metrics';
 import type { StatsSources } from '../stats/stats-sources.ts';
 import { readClaimStats, type VolumeStats } from '../stats/volume-stats.ts';
@@ -47,7 +47,7 @@ function registerVolumeCounts(registry: Registry, { volumes }: StatsSources, pod
       this.reset();
       for (const pod of pods()) {
         const ready = volumes.readyVolumes(pod.metadata.uid);
-        for (const volume of pod.spec.volumes ?? []) {
+        for (const volume of withoutUnusedVolumes(pod).spec.volumes ?? []) {
           const plugin_name = `kubernetes.io/${volumes.pluginName(pod, volume)}`;
           this.inc({ plugin_name, state: 'desired_state_of_world' });
           if (ready.has(volume.name)) this.inc({ plugin_name, state: 'actual_state_of_world' });

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { formatDialError } from './http-probe.ts';
-import { runProbe } from './run-probe.ts';
+import { runLifecycleHandler, runProbe } from './run-probe.ts';
 
 let server: Server;
 let port: number;
@@ -12,6 +12,8 @@ let requested: string[] = [];
 beforeAll(async () => {
   server = createServer(({ url = '' }, response) => {
     requested.push(url);
+    if (url === '/cut') return void response.write('half', () => response.destroy());
+    if (url === '/endless') return void response.write('x'.repeat(20_000));
     const left = Number(url.slice(1));
     if (url === '/broken') response.writeHead(500);
     else if (url === '/to-broken') response.writeHead(302, { location: '/broken' });
@@ -77,4 +79,38 @@ test('if all addresses of a host refuse the connection, the message names the fi
   const errors = ['127.0.0.1', '::1'].map((address) => ({ code: 'ECONNREFUSED', address, port: 81 }));
   const error = Object.assign(new AggregateError(errors), { code: 'ECONNREFUSED' });
   expect(formatDialError(error)).toBe('dial tcp 127.0.0.1:81: connect: connection refused');
+});
+
+const withoutRuntime = {
+  runtime: { execSync: () => Promise.reject(new Error('no runtime')) } as never,
+  containerId: '',
+  container: { name: 'c' },
+  ip: '127.0.0.1',
+};
+
+test.each([
+  [{ exec: { command: ['true'] } }, 'no runtime'],
+  [{ httpGet: { port: 'www' } }, '"www"'],
+  [{ tcpSocket: { port: 'www' } }, '"www"'],
+])('the probe %j cannot be carried out, and has no outcome', async (handler, message) => {
+  await expect(runProbe(withoutRuntime, handler)).rejects.toThrow(message);
+});
+
+test('a body that breaks off gives no outcome, but one that is too long does', async () => {
+  await expect(probe('/cut')).rejects.toThrow('reading the body');
+  expect(await probe('/endless')).toMatchObject({ ok: true });
+});
+
+test.each(['/broken', '/cut'])('a hook succeeds with any response: %s', async (path) => {
+  expect(await runLifecycleHandler(withoutRuntime, { httpGet: { path, port } }, 30_000)).toMatchObject({ ok: true });
+});
+
+test('an HTTPS hook falls back to HTTP, without its credentials', async () => {
+  const httpGet = { scheme: 'HTTPS', port, httpHeaders: [{ name: 'authorization', value: 'secret' }] } as const;
+  const request = once(server, 'request');
+  expect(await runLifecycleHandler(withoutRuntime, { httpGet }, 30_000)).toMatchObject({
+    ok: true,
+    warning: expect.stringContaining('retry with HTTP succeeded'),
+  });
+  expect((await request)[0].headers).not.toHaveProperty('authorization');
 });

@@ -3,6 +3,7 @@ import { request as httpsRequest } from 'node:https';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import type { HTTPGetAction } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
+import { httpFallbackMessage, ProbeError, type ProbeOutcome } from './probe-state.ts';
 
 // An import of node:http would also load Node's WebSocket client, which needs 13 MB of memory even without probes.
 const { request: httpRequest } = process.getBuiltinModule('node:http');
@@ -30,12 +31,13 @@ interface HttpResponse {
  * the same host. A redirect to another host means success with a warning.
  * @param pod the port to connect to, and the address of the pod, which is used if the probe specifies no host
  * @throws {Error} if there is no response within the timeout
+ * @throws {ProbeError} if the body of the response breaks off
  */
 export async function sendHttpProbe(
   pod: { readonly host: string; readonly port: number },
   { scheme = 'HTTP', host, path = '', httpHeaders = [] }: HTTPGetAction,
   timeoutMs: number,
-): Promise<{ readonly ok: boolean; readonly message: string; readonly warning?: string }> {
+): Promise<ProbeOutcome> {
   const origin = `${scheme.toLowerCase()}://${joinHostPort(host || pod.host, pod.port)}`;
   const headers: Record<string, string> = { 'User-Agent': 'kube-probe/1.36', Accept: '*/*', Connection: 'close' };
   for (const header of httpHeaders) headers[header.name] = header.value;
@@ -59,6 +61,28 @@ export async function sendHttpProbe(
   }
 }
 
+/**
+ * Sends the GET request of a lifecycle hook. As in upstream, every response is a success, and a server without TLS gets
+ * the request of an HTTPS hook again in plain text.
+ * @throws {Error} if there is no response within the timeout
+ */
+export async function sendHttpHook(
+  pod: { readonly host: string; readonly port: number },
+  action: HTTPGetAction,
+  timeoutMs: number,
+): Promise<ProbeOutcome> {
+  try {
+    return { ok: true, message: (await sendHttpProbe(pod, action, timeoutMs)).message };
+  } catch (error) {
+    if (error instanceof ProbeError) return { ok: true, message: error.message };
+    const lacksTls = /wrong version number|packet length too long/.test(String((error as Error).cause));
+    if (action.scheme !== 'HTTPS' || !lacksTls) throw error;
+  }
+  const httpHeaders = action.httpHeaders?.filter(({ name }) => name.toLowerCase() !== 'authorization');
+  const outcome = await sendHttpHook(pod, { ...action, scheme: 'HTTP', httpHeaders }, timeoutMs);
+  return { ...outcome, warning: httpFallbackMessage(joinHostPort(action.host || pod.host, pod.port)) };
+}
+
 async function get(
   url: URL,
   displayUrl: string,
@@ -69,9 +93,11 @@ async function get(
   const send = isHttps ? httpsRequest : httpRequest;
   if (isHttps) secureContext ??= createSecureContext({ ecdhCurve: keyExchanges });
   const tls = isHttps ? { secureContext, rejectUnauthorized: false } : {};
+  let hasResponse = false;
   try {
     return await new Promise((resolve, reject) => {
       const request = send(url, { headers, signal, agent: false, ...tls } as object, (response) => {
+        hasResponse = true;
         readBody(response).then(
           (body) => resolve({ status: response.statusCode ?? 0, location: response.headers.location, body }),
           reject,
@@ -86,6 +112,8 @@ async function get(
       request.end();
     });
   } catch (error) {
+    if (hasResponse)
+      throw new ProbeError(`Get "${displayUrl}": reading the body: ${(error as Error).message}`, { cause: error });
     const reason = signal.aborted
       ? 'context deadline exceeded (Client.Timeout exceeded while awaiting headers)'
       : formatDialError(error);

@@ -9,6 +9,9 @@ export interface ProbeOutcome {
   readonly warning?: string;
 }
 
+/** Thrown if a probe could not be carried out. Such an attempt counts neither as a success nor as a failure. */
+export class ProbeError extends Error {}
+
 /** The state of one probe of a running container. */
 export interface ProbeState {
   /**
@@ -51,11 +54,26 @@ export function isProbeDone(kind: ProbeKind, state: ProbeState): boolean {
   return !state.healthy;
 }
 
-/** Returns the number of a port that is specified by its number or its name. */
+/**
+ * Returns the number of a port that is specified by its number or its name.
+ * @throws {ProbeError} if the container has no port with that name
+ */
 export function resolveContainerPort(container: Container, port: number | string): number {
   if (typeof port === 'number') return port;
   const named = container.ports?.find((candidate) => candidate.name === port)?.containerPort;
   const number = named ?? Number(port);
   if (Number.isInteger(number) && number > 0 && number < 65_536) return number;
-  throw new Error(`couldn't find port: ${port}`);
+  throw new ProbeError(`port "${port}" not found`);
+}
+
+const verbs = { failed: 'failed', warning: 'warning', errored: 'errored and resulted in unknown state' } as const;
+
+/** Returns upstream's message for an event about a probe. */
+export function probeMessage(kind: ProbeKind, result: keyof typeof verbs, detail: string): string {
+  return `${kind[0]?.toUpperCase()}${kind.slice(1)} probe ${verbs[result]}: ${detail}`;
+}
+
+/** Returns upstream's message for the event LifecycleHTTPFallback. */
+export function httpFallbackMessage(address: string): string {
+  return `request to HTTPS lifecycle hook ${address} got HTTP response, retry with HTTP succeeded`;
 }

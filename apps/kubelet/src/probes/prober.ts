@@ -1,5 +1,6 @@
-import type { Container, Pod, Probe } from '@wherry/api';
+import type { Container, ContainerStatus, Pod, Probe } from '@wherry/api';
 import type { Clock, Timer } from '@wherry/client';
+import { expandVariables, processBudget } from '../env/expand.ts';
 import type { ObservedContainer } from '../pod/state/observed-pod.ts';
 import type { ProbeResults } from '../pod/state/pod-history.ts';
 import { maxTimerMs, timerDelayMs } from '../timers.ts';
@@ -7,6 +8,7 @@ import {
   initialProbeState,
   isProbeDone,
   nextProbeState,
+  probeMessage,
   type ProbeKind,
   type ProbeOutcome,
   type ProbeState,
@@ -22,12 +24,10 @@ export interface ProbedContainer {
 export interface ProbeEvents {
   /** Called when the result of a probe has changed, after enough equal outcomes. */
   changed(podUid: string): void;
-  /** Called after each run of a probe. */
+  /** Called after each run of a probe that has an outcome. */
   finished?(target: ProbedContainer, kind: ProbeKind, ok: boolean, seconds: number): void;
-  /** Called after each failed run of a probe. */
-  failed(target: ProbedContainer, kind: ProbeKind, message: string): void;
-  /** Called after each run of a probe that succeeded with a warning. */
-  warned?(target: ProbedContainer, kind: ProbeKind, message: string): void;
+  /** Records a warning event about the container. */
+  warn(target: ProbedContainer, reason: 'Unhealthy' | 'ProbeWarning', message: string): void;
 }
 
 interface RunningProbes {
@@ -36,9 +36,17 @@ interface RunningProbes {
   readonly timers: Map<ProbeKind, Timer>;
   /** The probes that have not been stopped. */
   readonly active: Set<ProbeKind>;
+  /** The probes that are due, but wait for the success of the startup probe. */
+  readonly waiting: Set<ProbeKind>;
 }
 
+type ReportedResults = Pick<ContainerStatus, 'started' | 'ready'>;
+
+/** Rejects if the probe could not be carried out. */
 type RunProbe = (target: ProbedContainer, probe: Probe) => Promise<ProbeOutcome>;
+
+/** Number of attempts in one period to carry out a probe, as in upstream. */
+const maxAttempts = 3;
 
 /** Probes do not keep a stopping kubelet alive. */
 const backgroundTimers: Pick<Clock, 'after'> = {
@@ -63,19 +71,26 @@ export class Prober {
 
   /**
    * Starts the probes of a running container. Does nothing if they run already or if there are none.
-   * @param wasReady whether the pod's status reports the container as ready
+   * @param reported the entry for this run of the container in the pod's status
    */
-  ensure(target: ProbedContainer, nowMs: number, wasReady: boolean): void {
+  ensure(target: ProbedContainer, nowMs: number, reported: ReportedResults | undefined): void {
     const { container, instance } = target;
     if (this.#byId.has(instance.id)) return;
     const kinds = (['startup', 'liveness', 'readiness'] as const).filter((kind) => probeOf(container, kind));
     if (kinds.length === 0) return;
-    const running: RunningProbes = { target, states: new Map(), timers: new Map(), active: new Set(kinds) };
-    for (const kind of kinds) running.states.set(kind, restoreReadiness(initialProbeState(kind), kind, wasReady));
+    const running: RunningProbes = {
+      target,
+      states: new Map(),
+      timers: new Map(),
+      active: new Set(kinds),
+      waiting: new Set(),
+    };
     this.#byId.set(instance.id, running);
-    // Liveness and readiness probes start after the startup probe has succeeded.
-    const first = this.#started(running) ? kinds.filter((kind) => kind !== 'startup') : (['startup'] as const);
-    for (const kind of first) this.#schedule(running, kind, this.#firstDelay(running, kind, nowMs));
+    for (const kind of kinds) {
+      const state = firstState(kind, reported);
+      running.states.set(kind, state);
+      if (!isProbeDone(kind, state)) this.#schedule(running, kind, this.#firstDelay(running, kind, nowMs));
+    }
   }
 
   /** Returns the results of a container's probes; undefined if it has none. */
@@ -128,9 +143,28 @@ export class Prober {
     if (!running.active.has(kind)) return;
     const timer = this.#clock.after(timerDelayMs(delayMs), () => {
       if (delayMs > maxTimerMs) return this.#schedule(running, kind, delayMs - maxTimerMs);
-      this.#probe(running, kind).catch((error: unknown) => this.#events.failed(running.target, kind, String(error)));
+      if (kind !== 'startup' && !this.#started(running)) return void running.waiting.add(kind);
+      this.#probe(running, kind).catch((error: unknown) => {
+        if (!running.active.has(kind)) return;
+        this.#scheduleNext(running, kind);
+        this.#events.warn(running.target, 'Unhealthy', probeMessage(kind, 'errored', (error as Error).message));
+      });
     });
     running.timers.set(kind, timer);
+  }
+
+  #scheduleNext(running: RunningProbes, kind: ProbeKind): void {
+    this.#schedule(running, kind, (probeOf(running.target.container, kind)?.periodSeconds ?? 10) * 1000);
+  }
+
+  async #runWithRetries(target: ProbedContainer, probe: Probe): Promise<ProbeOutcome> {
+    for (let attempts = 1; ; attempts++) {
+      try {
+        return await this.#run(target, probe);
+      } catch (error) {
+        if (attempts === maxAttempts) throw error;
+      }
+    }
   }
 
   async #probe(running: RunningProbes, kind: ProbeKind): Promise<void> {
@@ -139,19 +173,19 @@ export class Prober {
     const state = running.states.get(kind);
     if (probe === undefined || state === undefined) return;
     const beganMs = performance.now();
-    const { ok, message, warning } = await this.#run(running.target, probe);
+    const { ok, message, warning } = await this.#runWithRetries(running.target, withVariables(probe, container));
     if (!running.active.has(kind)) return;
     this.#events.finished?.(running.target, kind, ok, (performance.now() - beganMs) / 1000);
-    if (!ok) this.#events.failed(running.target, kind, message);
-    if (warning !== undefined) this.#events.warned?.(running.target, kind, warning);
+    if (!ok) this.#events.warn(running.target, 'Unhealthy', probeMessage(kind, 'failed', message));
+    if (warning !== undefined)
+      this.#events.warn(running.target, 'ProbeWarning', probeMessage(kind, 'warning', warning));
     const after = nextProbeState(state, probe, ok);
     running.states.set(kind, after);
     if (after.healthy !== state.healthy || after.decided !== state.decided)
       this.#events.changed(pod.metadata.uid ?? '');
-    if (!isProbeDone(kind, after)) return this.#schedule(running, kind, (probe.periodSeconds ?? 10) * 1000);
+    if (!isProbeDone(kind, after)) return this.#scheduleNext(running, kind);
     if (kind === 'startup' && after.healthy) {
-      for (const next of ['liveness', 'readiness'] as const)
-        if (running.states.has(next)) this.#schedule(running, next, 0);
+      for (const next of running.waiting) this.#schedule(running, next, 0);
     }
   }
 }
@@ -160,10 +194,17 @@ export function probeOf(container: Container, kind: ProbeKind): Probe | undefine
   return container[`${kind}Probe`];
 }
 
-/**
- * Returns the first state of a probe. If the container was ready before the kubelet restarted, it stays ready until a
- * probe fails.
- */
-function restoreReadiness(state: ProbeState, kind: ProbeKind, wasReady: boolean): ProbeState {
-  return wasReady && kind !== 'liveness' ? { ...state, healthy: true, decided: true } : state;
+/** Returns the first state of a probe. A restart of the kubelet does not change whether a container is started or ready. */
+function firstState(kind: ProbeKind, reported: ReportedResults | undefined): ProbeState {
+  const hasSucceeded = reported?.ready || (kind === 'startup' && reported?.started);
+  const state = initialProbeState(kind);
+  return hasSucceeded ? { ...state, healthy: true, decided: true } : state;
+}
+
+/** Expands $(NAME) in the command of a probe. As in upstream, only the values in the spec itself are known. */
+function withVariables(probe: Probe, { env = [] }: Container): Probe {
+  if (probe.exec?.command === undefined) return probe;
+  const values = new Map(env.map(({ name, value = '' }) => [name, value]));
+  const budget = processBudget('the probe');
+  return { ...probe, exec: { command: probe.exec.command.map((word) => expandVariables(word, values, budget)) } };
 }

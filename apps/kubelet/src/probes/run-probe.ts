@@ -4,8 +4,8 @@ import type { Container, HTTPGetAction, LifecycleHandler, Probe } from '@wherry/
 import { joinHostPort, varintSize, writeVarint } from '@wherry/basics';
 import type { ContainerRuntime } from '../runtime/container-runtime.ts';
 import { timerDelayMs } from '../timers.ts';
-import { formatDialError, sendHttpProbe } from './http-probe.ts';
-import { resolveContainerPort, type ProbeOutcome } from './probe-state.ts';
+import { formatDialError, sendHttpHook, sendHttpProbe } from './http-probe.ts';
+import { ProbeError, resolveContainerPort, type ProbeOutcome } from './probe-state.ts';
 
 export interface ProbeTarget {
   readonly runtime: ContainerRuntime;
@@ -18,19 +18,23 @@ export interface ProbeTarget {
 /** A response of the health service has 7 bytes. */
 const maxGrpcResponseBytes = 10 * 1024;
 
-/** Runs a probe once. An error counts as a failed probe. */
+/**
+ * Runs a probe once. A timeout, or a failed connection to the container, is a failure.
+ * @throws {Error} if the probe could not be carried out, for example because the runtime is away
+ */
 export async function runProbe(target: ProbeTarget, probe: Probe): Promise<ProbeOutcome> {
   const timeoutMs = timerDelayMs((probe.timeoutSeconds ?? 1) * 1000);
+  if (probe.exec) return probeExec(target, probe.exec.command ?? [], timeoutMs);
   try {
-    if (probe.exec) return await probeExec(target, probe.exec.command ?? [], timeoutMs);
     if (probe.httpGet) return await probeHttp(target, probe.httpGet, timeoutMs);
     if (probe.tcpSocket) {
       const port = resolveContainerPort(target.container, probe.tcpSocket.port);
       return await probeTcp(probe.tcpSocket.host || target.ip, port, timeoutMs);
     }
     if (probe.grpc) return await probeGrpc(target.ip, probe.grpc.port, probe.grpc.service ?? '', timeoutMs);
-    return { ok: false, message: 'missing probe handler' };
+    throw new ProbeError('missing probe handler');
   } catch (error) {
+    if (error instanceof ProbeError) throw error;
     return { ok: false, message: error instanceof Error ? error.message : String(error) };
   }
 }
@@ -123,6 +127,7 @@ export async function runLifecycleHandler(
   timeoutMs: number,
 ): Promise<ProbeOutcome> {
   if (handler.exec) return probeExec(target, handler.exec.command ?? [], timeoutMs);
-  if (handler.httpGet) return probeHttp(target, handler.httpGet, timeoutMs);
-  return { ok: false, message: 'invalid handler' };
+  if (!handler.httpGet) return { ok: false, message: 'invalid handler' };
+  const port = resolveContainerPort(target.container, handler.httpGet.port);
+  return sendHttpHook({ host: target.ip, port }, handler.httpGet, timeoutMs);
 }

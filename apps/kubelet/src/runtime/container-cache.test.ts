@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { ObservedContainer } from '../pod/state/observed-pod.ts';
 import { ContainerCache } from './container-cache.ts';
 import type { RuntimeStatus, ContainerRuntime } from './container-runtime.ts';
+import { RuntimeError } from './runtime-error.ts';
 
 const pod = { uid: 'u1', name: 'p', namespace: 'default', graceSeconds: 30 };
 
@@ -76,4 +77,13 @@ test('sandboxes and containers are removed with their own calls, and leave the c
   for (const id of ['s', 'c']) await cache.refresh(id);
   for (const id of ['s', 'c']) await cache.remove(id);
   expect([calls, cache.podUids()]).toEqual([['sandbox s', 'container c'], []]);
+});
+
+test('a container that cannot be inspected does not hide the changes of others', async () => {
+  const cache = cacheOf({
+    list: async () => ['broken', 'c'].map((id) => ({ id, isSandbox: false, state: 'exited' })),
+    status: async (id) => (id === 'c' ? container({ state: 'exited' }) : Promise.reject(new RuntimeError('no layer'))),
+  });
+  await expect(cache.relist()).rejects.toThrow('no layer');
+  expect(cache.pod(pod.uid).containers).toMatchObject([{ state: 'exited' }]);
 });

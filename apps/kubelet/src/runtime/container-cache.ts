@@ -15,6 +15,7 @@ import type {
 } from './container-runtime.ts';
 import { MissedOomKills } from './missed-oom-kills.ts';
 import type { PodLogLinks } from './pod-logs.ts';
+import { RuntimeError } from './runtime-error.ts';
 
 /** Provides the addresses of sandboxes in the pod network. */
 export interface SandboxAddresses {
@@ -95,13 +96,20 @@ export class ContainerCache {
   async relist(): Promise<void> {
     const listed = await this.#runtime.list();
     const ids = new Set(listed.map((one) => one.id));
+    const refusals: RuntimeError[] = [];
+    // One damaged container must not hide the changes of all others.
+    const postpone = (error: unknown): void => {
+      if (!(error instanceof RuntimeError)) throw error;
+      refusals.push(error);
+    };
     // A container that is missing from the list may be newer than the list. Only its inspection shows that it is gone.
-    for (const id of new Set(this.#byId.keys()).difference(ids)) await this.refresh(id);
+    for (const id of new Set(this.#byId.keys()).difference(ids)) await this.refresh(id).catch(postpone);
     // Sandboxes are inspected first. If the kubelet learnt about an exited container first, it would restart the
     // container in a sandbox that has ended too.
     for (const one of listed.toSorted((a, b) => Number(b.isSandbox) - Number(a.isSandbox))) {
-      if (!isListedAs(this.#byId.get(one.id), one.state)) await this.refresh(one.id);
+      if (!isListedAs(this.#byId.get(one.id), one.state)) await this.refresh(one.id).catch(postpone);
     }
+    if (refusals[0] !== undefined) throw refusals[0];
   }
 
   /**

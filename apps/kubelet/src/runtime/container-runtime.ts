@@ -54,7 +54,10 @@ export interface ContainerRuntime {
   /** Reports changes until the signal is aborted. Reconnects after a failure. */
   followEvents(handler: RuntimeEventHandler, signal: AbortSignal): Promise<void>;
 
-  /** Runs a command without input. After the timeout, the command is killed. */
+  /**
+   * Runs a command without input. After the timeout, the command is killed.
+   * @throws {Error} if the command could not be started, or if its exit code is unknown
+   */
   execSync(id: string, command: readonly string[], timeoutMs: number): Promise<ExecResult | 'timeout'>;
   /** Runs a command with the streams of a client. Returns its exit code. */
   exec(id: string, command: readonly string[], options: StreamOptions, streams: ClientStreams): Promise<number>;

@@ -11,10 +11,10 @@ import { computeNodeStatus } from '../node/node-object.ts';
 import type { NodeObserver, LocalNode } from '../node/node-observer.ts';
 import { openCgroupTree } from './open-cgroup-tree.ts';
 import { openDevices } from './open-devices.ts';
+import { warnAboutSwap } from './warn-about-swap.ts';
 import type { KubeletContext } from '../options.ts';
 import { parseAllowedSysctls } from '../pod/admission/sysctls.ts';
 import { ProbeMetrics } from '../probes/probe-metrics.ts';
-import type { ProbeKind } from '../probes/probe-state.ts';
 import { Prober, type ProbedContainer } from '../probes/prober.ts';
 import { runProbe } from '../probes/run-probe.ts';
 import { ContainerCache } from '../runtime/container-cache.ts';
@@ -118,6 +118,7 @@ export async function createPodManager(
     services: () => services.store.list(),
     network: () => observer.network,
   };
+  if (local.host.info.swap !== undefined) await warnAboutSwap(parts);
   const manager: PodManager = new PodManager(parts, parseAllowedSysctls(options.allowedUnsafeSysctls));
   observer.devices = parts.devices;
   const mirrors: MirrorPods = new MirrorPods(parts, manager);
@@ -134,16 +135,12 @@ function createProber(
   metrics: ProbeMetrics,
   changed: (podUid: string) => void,
 ): Prober {
-  const record = ({ pod, container }: ProbedContainer, kind: ProbeKind, reason: string, text: string): void => {
-    const message = `${kind[0]?.toUpperCase()}${kind.slice(1)} probe ${text}`;
-    recordContainerEvent({ recorder }, pod, container.name, 'Warning', reason, message);
-  };
   const run = ({ instance, container, ip }: ProbedContainer, probe: Probe) =>
     runProbe({ runtime, containerId: instance.id, container, ip }, probe);
   return new Prober(run, {
     changed,
     finished: (...result) => metrics.observe(...result),
-    failed: (target, kind, message) => record(target, kind, 'Unhealthy', `failed: ${message}`),
-    warned: (target, kind, message) => record(target, kind, 'ProbeWarning', `warning: ${message}`),
+    warn: ({ pod, container }, reason, message) =>
+      recordContainerEvent({ recorder }, pod, container.name, 'Warning', reason, message),
   });
 }

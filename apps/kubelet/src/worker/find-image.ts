@@ -1,7 +1,9 @@
 import type { Pod, Secret } from '@wherry/api';
 import { inSpan } from '@wherry/basics';
+import { recordPodEvent } from '../events.ts';
 import { readNodeCredentials } from '../images/node-credentials.ts';
 import { findRegistryCredentials, type RegistryCredentials } from '../images/registry-credentials.ts';
+import { isConnectionError } from '../runtime/runtime-error.ts';
 import type { PodHandle } from './pod-handle.ts';
 
 const retryMs = 10_000;
@@ -29,7 +31,13 @@ export async function findImage(worker: PodHandle, pod: Pod, wanted: WantedImage
     delete history.pulled[key];
     return pulled;
   }
-  const found = await parts.images.findLocally(image, wanted.pullPolicy, () => pullSecrets(worker, pod));
+  const found = await parts.images
+    .findLocally(image, wanted.pullPolicy, () => pullSecrets(worker, pod))
+    .catch((error: unknown) => {
+      if (isConnectionError(error)) throw error;
+      const message = `Failed to inspect image "${image}": ${(error as Error).message}`;
+      return { outcome: 'refused', reason: 'ImageInspectError', message } as const;
+    });
   if (found.outcome === 'present') {
     const message = `Container image "${image}" already present on machine and can be accessed by the pod`;
     wanted.record('Normal', 'Pulled', message);
@@ -38,7 +46,7 @@ export async function findImage(worker: PodHandle, pod: Pod, wanted: WantedImage
   const now = parts.now();
   if (found.outcome === 'refused') {
     const { reason, message } = found;
-    wanted.record('Warning', reason === 'InvalidImageName' ? 'InspectFailed' : reason, message);
+    wanted.record('Warning', reason === 'ErrImageNeverPull' ? reason : 'InspectFailed', message);
     wanted.record('Warning', 'Failed', `Error: ${reason}`);
     history.holds[key] = { reason, message, sinceMs: now, untilMs: now + retryMs };
     return undefined;
@@ -92,13 +100,26 @@ async function pull(worker: PodHandle, pod: Pod, wanted: WantedImage, beganMs: n
   }
 }
 
-/** Reads the imagePullSecrets of a pod. Missing ones are ignored, because the registry may not need them. */
+/** Reads the imagePullSecrets of a pod. Those that cannot be read are skipped, because the registry may not need them. */
 async function pullSecrets({ parts }: PodHandle, pod: Pod): Promise<Secret[]> {
-  const names = (pod.spec.imagePullSecrets ?? []).map(({ name }) => name).filter((name) => name !== undefined);
-  if (names.length === 0) return [];
-  const references = { configMaps: new Set<string>(), secrets: new Set(names) };
-  const found = await parts.objects.fetch(pod.metadata.namespace ?? '', references);
-  return names.map((name) => found.secret(name)).filter((secret) => secret !== undefined);
+  const { namespace = '' } = pod.metadata;
+  const read = async (name: string): Promise<Secret | undefined> => {
+    try {
+      return (await parts.objects.fetch(namespace, { configMaps: new Set(), secrets: new Set([name]) })).secret(name);
+    } catch (error) {
+      parts.log.warn({ pod: pod.metadata.name, namespace, secret: name, err: error }, 'image pull secret not read');
+      return undefined;
+    }
+  };
+  // Charts often leave an entry with an empty name.
+  const names = [...new Set(pod.spec.imagePullSecrets?.flatMap(({ name }) => name || []))];
+  const found = await Promise.all(names.map(read));
+  const missing = names.filter((_, index) => found[index] === undefined);
+  if (missing.length > 0) {
+    const message = `Unable to retrieve some image pull secrets (${missing.join(', ')}); attempting to pull the image may not succeed.`;
+    recordPodEvent(parts, pod, 'Warning', 'FailedToRetrieveImagePullSecret', message);
+  }
+  return found.filter((secret) => secret !== undefined);
 }
 
 /** As in upstream, the pull goes on without the logins of a provider that has failed. */

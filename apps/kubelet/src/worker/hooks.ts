@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container, LifecycleHandler, Pod } from '@wherry/api';
-import { runLifecycleHandler } from '../probes/run-probe.ts';
+import { retry } from '@wherry/basics';
+import { isConnectionError } from '../runtime/runtime-error.ts';
+import { runLifecycleHandler, type ProbeTarget } from '../probes/run-probe.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { recordContainerEvent } from '../events.ts';
+import { recordContainerEvent, recordPodEvent } from '../events.ts';
 
 const postStartTimeoutMs = 600_000;
 
@@ -14,14 +16,17 @@ export function runPostStart(worker: PodHandle, pod: Pod, container: Container, 
   const handler = container.lifecycle?.postStart;
   if (handler === undefined) return;
   const { history, parts } = worker;
-  runHook(worker, container, id, ip, handler, postStartTimeoutMs)
-    .then((failure) => {
-      history.hooks[id] = failure === undefined ? 'done' : 'failed';
-      if (failure !== undefined) {
-        recordContainerEvent(parts, pod, container.name, 'Warning', 'FailedPostStartHook', 'PostStartHook failed');
-      }
+  const target = { runtime: parts.runtime, containerId: id, container, ip };
+  // A failure kills the container, so a hook that has not reached the runtime is sent again.
+  const patience = { timeoutMs: postStartTimeoutMs, intervalMs: 500, isTemporary: isConnectionError };
+  retry(() => runHook(worker, pod, target, handler, postStartTimeoutMs), patience)
+    .then(() => {
+      history.hooks[id] = 'done';
     })
-    .catch((error: unknown) => parts.log.error({ container: container.name, err: error }, 'postStart hook failed'))
+    .catch((error: unknown) => {
+      history.hooks[id] = 'failed';
+      reportFailure(worker, pod, container, 'PostStart', error);
+    })
     .finally(() => worker.wake());
 }
 
@@ -36,29 +41,38 @@ export async function runPreStop(
 ): Promise<void> {
   const handler = container.lifecycle?.preStop;
   if (handler === undefined) return;
-  const failure = await runHook(worker, container, id, ip, handler, timeoutMs);
-  if (failure === undefined) return;
-  recordContainerEvent(worker.parts, pod, container.name, 'Warning', 'FailedPreStopHook', 'PreStopHook failed');
+  const target = { runtime: worker.parts.runtime, containerId: id, container, ip };
+  try {
+    await runHook(worker, pod, target, handler, timeoutMs);
+  } catch (error) {
+    reportFailure(worker, pod, container, 'PreStop', error);
+  }
 }
 
-/** Runs a lifecycle hook. Returns its error message, or undefined if it succeeded. */
+/** @throws {Error} if the hook fails */
 async function runHook(
-  worker: PodHandle,
-  container: Container,
-  id: string,
-  ip: string,
+  { parts }: PodHandle,
+  pod: Pod,
+  target: ProbeTarget,
   handler: LifecycleHandler,
   timeoutMs: number,
-): Promise<string | undefined> {
-  if (handler.sleep) {
-    await sleep(Math.min(handler.sleep.seconds * 1000, timeoutMs), undefined, { ref: false });
-    return undefined;
-  }
-  try {
-    const target = { runtime: worker.parts.runtime, containerId: id, container, ip };
-    const { ok, message } = await runLifecycleHandler(target, handler, timeoutMs);
-    return ok ? undefined : message;
-  } catch (error) {
-    return error instanceof Error ? error.message : String(error);
-  }
+): Promise<void> {
+  if (handler.sleep) return sleep(Math.min(handler.sleep.seconds * 1000, timeoutMs), undefined, { ref: false });
+  const { ok, message, warning } = await runLifecycleHandler(target, handler, timeoutMs);
+  if (!ok) throw new Error(message);
+  if (warning !== undefined) recordPodEvent(parts, pod, 'Warning', 'LifecycleHTTPFallback', warning);
+}
+
+/** As in upstream, only the log has the reason, because the output of a hook can contain secrets. */
+function reportFailure(
+  { parts }: PodHandle,
+  pod: Pod,
+  container: Container,
+  hook: 'PostStart' | 'PreStop',
+  error: unknown,
+): void {
+  const { name, namespace } = pod.metadata;
+  const reason = (error as Error).message;
+  parts.log.warn({ pod: name, namespace, container: container.name, hook, reason }, 'lifecycle hook failed');
+  recordContainerEvent(parts, pod, container.name, 'Warning', `Failed${hook}Hook`, `${hook}Hook failed`);
 }

@@ -1,4 +1,4 @@
-import type { Container, Pod } from '@wherry/api';
+import { withoutUnusedVolumes, type Container, type Pod } from '@wherry/api';
 import { recordPodEvent } from '../events.ts';
 import { imageVolumeKey } from '../pod/state/pod-history.ts';
 import { mountImage } from '../volumes/image.ts';
@@ -15,6 +15,7 @@ export type ImageVolumes = ReadonlyMap<string, VolumeImage>;
 export async function findImageVolumes(worker: PodHandle, pod: Pod): Promise<ImageVolumes> {
   const { history, parts } = worker;
   const found = new Map<string, VolumeImage>();
+  const used = new Set(withoutUnusedVolumes(pod).spec.volumes?.map(({ name }) => name));
   await Promise.all(
     (pod.spec.volumes ?? []).map(async ({ name, image: source }) => {
       if (source === undefined) return;
@@ -31,6 +32,8 @@ export async function findImageVolumes(worker: PodHandle, pod: Pod): Promise<Ima
       delete history.holds[key];
       // The image id is kept, because the image of a volume must not change while the pod exists.
       history.pulled[key] = id;
+      // As in upstream, the image of an unused volume is only pulled.
+      if (!used.has(name)) return;
       const layers = await parts.runtime.prepareImageVolume(pod, name, id);
       found.set(name, {
         id,

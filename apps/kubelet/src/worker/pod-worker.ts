@@ -291,8 +291,8 @@ export class PodWorker implements PodHandle {
       const container = containers.get(instance.name);
       if (container === undefined || history.hooks[instance.id] === 'running') continue;
       const reported = reportedStatus(pod, instance.name);
-      const wasReady = reported?.containerID === instance.qualifiedId && reported.ready;
-      if (ip !== undefined) parts.prober.ensure({ pod, container, instance, ip }, parts.now(), wasReady);
+      const ofThisRun = reported?.containerID === instance.qualifiedId ? reported : undefined;
+      if (ip !== undefined) parts.prober.ensure({ pod, container, instance, ip }, parts.now(), ofThisRun);
       if (isEnding(pod, history) || history.kills[instance.id] !== undefined)
         parts.prober.keepReadinessOnly(instance.id);
       const verdict = parts.prober.verdict(instance.id);

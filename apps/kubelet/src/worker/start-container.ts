@@ -1,6 +1,6 @@
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Container, Pod } from '@wherry/api';
+import { withoutUnusedVolumes, type Container, type Pod } from '@wherry/api';
 import { inSpan } from '@wherry/basics';
 import { containerEnv, EnvError, envReferences } from '../env/container-env.ts';
 import { readEnvFiles } from '../env/env-file.ts';
@@ -116,9 +116,10 @@ function delayNextStart({ history, parts }: PodHandle, { name }: Container, afte
   history.restarts[name] = { ...next, delayMs: Math.min(next.delayMs, parts.maxRestartDelayMs) };
 }
 
-/** Fetches the objects in a pod's volumes, watches them, and creates or updates the volumes. */
-export async function setUpVolumes(worker: PodHandle, pod: Pod, ips: readonly string[]): Promise<VolumePaths> {
+/** Creates or updates the volumes that the containers of a pod use. Fetches and watches the objects in them. */
+export async function setUpVolumes(worker: PodHandle, wholePod: Pod, ips: readonly string[]): Promise<VolumePaths> {
   const { volumes, objects, tokens, claims } = worker.parts;
+  const pod = withoutUnusedVolumes(wholePod);
   const list = pod.spec.volumes ?? [];
   const references = findVolumeReferences(list);
   const namespace = pod.metadata.namespace ?? '';

@@ -1,4 +1,11 @@
-import type { ConfigMap, Container, KeyToPath, Pod, Secret } from '@wherry/api';
+import {
+  withoutUnusedVolumes,
+  type ConfigMap,
+  type Container,
+  type KeyToPath,
+  type Pod,
+  type Secret,
+} from '@wherry/api';
 import { containerEnv, determineContainerUser, formatPodName, type FieldContext } from '@wherry/kubelet/pod-core';
 
 /** The ConfigMaps and Secrets of a pod's namespace. */
@@ -18,9 +25,9 @@ const rootCa = 'kube-root-ca.crt';
 /** The user of an image without a data file is unknown, so it is one that every policy allows. */
 export const unknownImageUser = '65532';
 
-/** Returns the kubelet's message for the first volume whose ConfigMap, Secret or key is missing. */
-export function checkVolumes({ spec }: Pod, objects: ConfigObjects): string | undefined {
-  for (const volume of spec.volumes ?? []) {
+/** Returns the kubelet's message for the first mounted volume whose ConfigMap, Secret or key is missing. */
+export function checkVolumes(pod: Pod, objects: ConfigObjects): string | undefined {
+  for (const volume of withoutUnusedVolumes(pod).spec.volumes ?? []) {
     const own = {
       configMap: volume.configMap,
       secret: volume.secret && { ...volume.secret, name: volume.secret.secretName },

@@ -1,6 +1,6 @@
 import type { Container, Probe } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
-import type { ProbeResults } from '@wherry/kubelet/pod-core';
+import { probeMessage, resolveContainerPort, type ProbeKind, type ProbeResults } from '@wherry/kubelet/pod-core';
 import type { ContainerBehaviour } from './behaviour.ts';
 
 /** A running container, as its probes see it. */
@@ -46,30 +46,33 @@ export function runProbes(target: ProbedContainer, nowMs: number): ProbeOutcome 
   const failures = new Map<string, string>();
   const changesAtMs = [...configured.changesAtMs];
   /** @returns whether the probe has succeeded, or undefined while it has no result */
-  const run = (kind: 'Startup' | 'Liveness' | 'Readiness', probe: Probe | undefined): boolean | undefined => {
+  const run = (kind: ProbeKind, probe: Probe | undefined): boolean | undefined => {
     if (probe === undefined) return true;
     const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 } = probe;
     const firstMs = startedAtMs + initialDelaySeconds * 1_000;
-    const problem = problemOf(target, probe, kind === 'Readiness');
+    const problem = problemOf(target, probe, kind === 'readiness');
     changesAtMs.push(firstMs);
     if (nowMs < firstMs) return undefined;
     if (problem === undefined) return true;
     const attempts = Math.floor((nowMs - firstMs) / (periodSeconds * 1_000)) + 1;
     const isDecided = attempts >= failureThreshold;
     const repeats = Math.floor((nowMs - firstMs) / repeatMs);
-    failures.set(`${kind} ${Math.min(attempts, failureThreshold)} ${repeats}`, `${kind} probe failed: ${problem}`);
+    failures.set(
+      `${kind} ${Math.min(attempts, failureThreshold)} ${repeats}`,
+      probeMessage(kind, problem.result, problem.message),
+    );
     changesAtMs.push(firstMs + (isDecided ? (repeats + 1) * repeatMs : attempts * periodSeconds * 1_000));
-    return isDecided ? false : undefined;
+    return isDecided && problem.result === 'failed' ? false : undefined;
   };
-  const started = run('Startup', container.startupProbe);
+  const started = run('startup', container.startupProbe);
   if (started !== true)
     return {
       results: { started: false, ready: false, failed: started === false ? 'startup' : undefined },
       failures,
       changesAtMs,
     };
-  const failed = run('Liveness', container.livenessProbe) === false ? 'liveness' : undefined;
-  const ready = run('Readiness', container.readinessProbe) === true && configured.results.ready;
+  const failed = run('liveness', container.livenessProbe) === false ? 'liveness' : undefined;
+  const ready = run('readiness', container.readinessProbe) === true && configured.results.ready;
   return { results: { ready, failed }, failures, changesAtMs };
 }
 
@@ -77,14 +80,19 @@ function problemOf(
   { container, behaviour, ip }: ProbedContainer,
   probe: Probe,
   isReadiness: boolean,
-): string | undefined {
+): { result: 'failed' | 'errored'; message: string } | undefined {
+  const failed = (message: string) => ({ result: 'failed', message }) as const;
   const named = (probe.httpGet ?? probe.tcpSocket ?? probe.grpc)?.port;
-  const port = typeof named === 'string' ? container.ports?.find(({ name }) => name === named)?.containerPort : named;
-  if (named !== undefined && port === undefined) return `port "${named}" not found`;
+  let port: number | undefined;
+  try {
+    if (named !== undefined) port = resolveContainerPort(container, named);
+  } catch (error) {
+    return { result: 'errored', message: (error as Error).message };
+  }
   if (port !== undefined && behaviour.listen?.includes(port) === false) {
     const request = probe.httpGet ? `Get "http://${joinHostPort(ip, port)}${probe.httpGet.path ?? '/'}": ` : '';
-    return `${request}dial tcp ${joinHostPort(ip, port)}: connect: connection refused`;
+    return failed(`${request}dial tcp ${joinHostPort(ip, port)}: connect: connection refused`);
   }
-  if (isReadiness && behaviour.ready === false) return 'the simulated container is not ready';
-  return probe.exec?.command?.join() === 'false' ? '' : undefined;
+  if (isReadiness && behaviour.ready === false) return failed('the simulated container is not ready');
+  return probe.exec?.command?.join() === 'false' ? failed('') : undefined;
 }

@@ -149,28 +149,21 @@ export class ContainerRun implements ContainerProgram {
     const probes = [container.startupProbe, container.livenessProbe, container.readinessProbe];
     if (this.#isOver || this.#prober || probes.every((probe) => !probe || alwaysSucceeds(machine, probe))) return;
     this.#prober = new Prober(
-      (_, probe) => runHandler(machine, probe, probe.timeoutSeconds ?? 1, this.ended),
+      (_, probe) => runHandler(machine, 'probe', probe, probe.timeoutSeconds ?? 1, this.ended),
       {
         changed: () => parts.host.wake(),
-        failed: (_, kind, message) =>
-          machine.warn('Unhealthy', `${kind[0]?.toUpperCase()}${kind.slice(1)} probe failed: ${message}`),
+        warn: (_, reason, message) => machine.warn(reason, message),
       },
       parts.shared.clock,
     );
     const { pod } = parts;
-    const wasReady = pod.status?.containerStatuses?.some(
-      (one) => one.containerID === this.#run.qualifiedId && one.ready,
-    );
-    this.#prober.ensure(
-      { pod, container, instance: this.#run, ip: '' },
-      parts.shared.clock.epochMs(),
-      wasReady === true,
-    );
+    const reported = pod.status?.containerStatuses?.find((one) => one.containerID === this.#run.qualifiedId);
+    this.#prober.ensure({ pod, container, instance: this.#run, ip: '' }, parts.shared.clock.epochMs(), reported);
   }
 
   async #runHook(name: string, handler: LifecycleHandler | undefined): Promise<boolean> {
     if (handler === undefined || this.#isOver) return true;
-    const { ok } = await runHandler(this.machine, handler, maxHookSeconds, this.ended);
+    const { ok } = await runHandler(this.machine, 'hook', handler, maxHookSeconds, this.ended);
     if (ok || this.#isOver) return true;
     this.machine.warn(`Failed${name}Hook`, `${name}Hook failed`);
     return false;

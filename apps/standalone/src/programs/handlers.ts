@@ -1,16 +1,27 @@
 import type { HTTPGetAction, LifecycleHandler, Probe } from '@wherry/api';
 import { joinHostPort, waitForAbort } from '@wherry/basics';
 import { pause } from '@wherry/client';
-import { resolveContainerPort, type ProbeOutcome } from '@wherry/kubelet/container-core';
+import {
+  httpFallbackMessage,
+  ProbeError,
+  resolveContainerPort,
+  type ProbeOutcome,
+} from '@wherry/kubelet/container-core';
 import { fromBytes, requestHttp, toBytes } from '@wherry/shell';
 import type { ContainerMachine } from './container-machine.ts';
 
 const maxOutputBytes = 10 << 10;
 const success = { ok: true, message: '' };
 
-/** Runs a probe or a lifecycle hook once, with the kubelet's messages. It ends early if the signal aborts. */
+type HandlerUse = 'probe' | 'hook';
+
+/**
+ * Runs a probe or a lifecycle hook once, with the kubelet's messages. It ends early if the signal aborts.
+ * @throws {ProbeError} if a probe could not be carried out
+ */
 export async function runHandler(
   machine: ContainerMachine,
+  use: HandlerUse,
   handler: Probe & LifecycleHandler,
   timeoutSeconds: number,
   ended: AbortSignal,
@@ -22,10 +33,11 @@ export async function runHandler(
   ended.addEventListener('abort', abort);
   try {
     if (handler.exec) return await runCommand(machine, handler.exec.command ?? [], timeoutSeconds, limit.signal);
-    if (!handler.sleep) return await connect(machine, handler, limit.signal);
+    if (!handler.sleep) return await connect(machine, use, handler, limit.signal);
     await pause(clock, handler.sleep.seconds * 1_000, limit.signal);
     return success;
   } catch (error) {
+    if (use === 'probe' && error instanceof ProbeError) throw error;
     return { ok: false, message: (error as Error).message };
   } finally {
     timer.cancel();
@@ -58,7 +70,7 @@ async function runCommand(
     if (typeof process !== 'string') process.killTree();
   };
   const process = machine.spawn({ command: command.map(toBytes), stdout, stderr: stdout, onNotSimulated });
-  if (typeof process === 'string') throw new Error(`OCI runtime exec failed: exec failed: ${process}`);
+  if (typeof process === 'string') throw new ProbeError(`OCI runtime exec failed: exec failed: ${process}`);
   const code = await Promise.race([process.exited, waitForAbort(signal)]);
   if (code !== undefined) return assumed ?? { ok: code === 0, message: fromBytes(output) };
   process.killTree();
@@ -67,6 +79,7 @@ async function runCommand(
 
 async function connect(
   machine: ContainerMachine,
+  use: HandlerUse,
   { httpGet, tcpSocket, grpc }: Probe,
   signal: AbortSignal,
 ): Promise<ProbeOutcome> {
@@ -81,6 +94,13 @@ async function connect(
   const socket = sandbox.accept(ip, port, fields.hostIps[0] ?? '');
   if (socket === 'refused') throw new Error(`${prefix}dial tcp ${address}: connect: connection refused`);
   if (socket === 'unknown') return tcpSocket ? success : assumeSuccess(machine, `the program at port ${port}`);
+  if (use === 'hook' && httpGet?.scheme === 'HTTPS') {
+    socket.close();
+    const httpHeaders = httpGet.httpHeaders?.filter(({ name }) => name.toLowerCase() !== 'authorization');
+    const outcome = await connect(machine, use, { httpGet: { ...httpGet, scheme: 'HTTP', httpHeaders } }, signal);
+    machine.warn('LifecycleHTTPFallback', httpFallbackMessage(address));
+    return outcome;
+  }
   if (httpGet?.scheme !== 'HTTP') {
     socket.close();
     if (tcpSocket) return success;
@@ -100,7 +120,7 @@ async function connect(
   if (!response) throw new Error(`${prefix}EOF`);
   if (response.status === 501) return assumeSuccess(machine, `the page ${path}`);
   return {
-    ok: response.status >= 200 && response.status < 400,
+    ok: use === 'hook' || (response.status >= 200 && response.status < 400),
     message: `HTTP probe failed with statuscode: ${response.status}`,
   };
 }

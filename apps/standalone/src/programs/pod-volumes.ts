@@ -1,4 +1,4 @@
-import type { Container, Pod, Volume as VolumeSpec } from '@wherry/api';
+import { withoutUnusedVolumes, type Container, type Pod, type Volume as VolumeSpec } from '@wherry/api';
 import {
   configMapPlugin,
   createVolumeFiles,
@@ -75,7 +75,8 @@ export class PodVolumes {
   }
 
   checkClaims(): string | undefined {
-    const unbound = this.#specs.find((spec) => this.#keyOf(spec) === undefined);
+    const { volumes } = withoutUnusedVolumes(this.#sources.pod).spec;
+    const unbound = volumes?.find((spec) => this.#keyOf(spec) === undefined);
     return unbound && `Unable to attach or mount volumes: unmounted volumes=[${unbound.name}]: PVC is not bound`;
   }
 

@@ -25,6 +25,18 @@ export function volumeClaimNameOf(pod: Pod, volume: Volume): string | undefined 
   return volume.persistentVolumeClaim?.claimName;
 }
 
+/**
+ * Returns the pod with only the volumes that a container mounts or uses as a device. A kubelet ignores the others. The
+ * scheduler and the controllers do not, so their claims are still bound and attached.
+ */
+export function withoutUnusedVolumes(pod: Pod): Pod {
+  const { containers, initContainers = [], ephemeralContainers = [], volumes } = pod.spec;
+  const used = new Set<string>();
+  for (const { volumeMounts = [], volumeDevices = [] } of [...initContainers, ...containers, ...ephemeralContainers])
+    for (const { name } of [...volumeMounts, ...volumeDevices]) used.add(name);
+  return { ...pod, spec: { ...pod.spec, volumes: volumes?.filter(({ name }) => used.has(name)) } };
+}
+
 /** Returns the keys of the claims that a pod uses. */
 export function claimKeysOfPod(pod: Pod): string[] {
   const names = (pod.spec.volumes ?? []).map((volume) => volumeClaimNameOf(pod, volume));

@@ -1,4 +1,5 @@
 import type { Pod } from '@wherry/api';
+import { withoutUnusedVolumes } from '@wherry/api/pod-logic';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
 import { isObjectName, kubectl } from '../repairs/commands.ts';
@@ -26,7 +27,7 @@ export function* checkConfiguration(view: ClusterView, pod: Pod): Iterable<Fault
     const subject = `${titleOf(view.topOf(pod))} cannot start, because`;
     const common = {
       part: `${kind}/${name}/${key}`,
-      evidence: [`The kubelet reports: ${message}`, ...describeOthers(view, pod, name)],
+      evidence: [`The kubelet reports: ${message}`, ...describeOthers(view, withoutUnusedVolumes(pod), name)],
     };
     const needed = view.once(`keys ${kind}/${namespace}/${name}`, () => [
       ...new Set(view.list('Pod', namespace).flatMap((one) => neededKeys(one, kind, name))),
@@ -89,8 +90,8 @@ function parseMessage(pod: Pod, message: string): Pick<MissingConfiguration, 'ki
 }
 
 /** Returns the ConfigMaps and Secrets in a pod's volumes, with the keys that it selects. */
-function fileSources({ spec }: Pod) {
-  return (spec.volumes ?? []).flatMap((volume) => {
+function fileSources(pod: Pod) {
+  return (withoutUnusedVolumes(pod).spec.volumes ?? []).flatMap((volume) => {
     const secret = volume.secret && { name: volume.secret.secretName, items: volume.secret.items };
     return [{ configMap: volume.configMap, secret }, ...(volume.projected?.sources ?? [])].map((source) => {
       const { name, items = [] } = source.secret ?? source.configMap ?? {};

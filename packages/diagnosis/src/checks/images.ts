@@ -10,6 +10,7 @@ import { containersOf } from './pod-state.ts';
 /** The first pattern that matches the state of a container gives the reason and the words. */
 const problems: readonly (readonly [pattern: RegExp, reason: string, words: string])[] = [
   [/^InvalidImageName/, 'InvalidImageName', 'is not a valid name of an image'],
+  [/^ImageInspectError/, 'ImagePull', 'cannot be inspected by the runtime of the node'],
   [/^ErrImageNeverPull/, 'ImageNotOnNode', 'is not on the node, and the pull policy Never forbids a pull'],
   [/no match(ing manifest)? for/, 'ImagePull', 'is not built for the platform of the node'],
   [/toomanyrequests|429/, 'ImagePull', 'cannot be pulled now, because the registry limits the number of pulls'],
@@ -24,7 +25,13 @@ const problems: readonly (readonly [pattern: RegExp, reason: string, words: stri
 ];
 /** Each host of Wherry builds these images itself. `wherry up` gives them other tags than `init`. */
 const addOnImage = /^wherry\/(cluster-dns|metrics-server|cloud-controller-manager|dashboard):/;
-const waitingReasons = new Set(['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName']);
+const waitingReasons = new Set([
+  'ErrImagePull',
+  'ImagePullBackOff',
+  'ErrImageNeverPull',
+  'InvalidImageName',
+  'ImageInspectError',
+]);
 
 export function* checkImages(view: ClusterView, pod: Pod): Iterable<Fault> {
   for (const { container, status } of containersOf(pod)) {

@@ -12,7 +12,7 @@ import { checkCrashes } from './crashes.ts';
 import { checkImages } from './images.ts';
 import { isNodeLost } from './nodes.ts';
 import { blocksItsReplacement, containersOf, isFailureCurrent } from './pod-state.ts';
-import { checkReadinessProbes } from './probes.ts';
+import { checkImpossibleProbes, checkReadinessProbes } from './probes.ts';
 import { checkRunningContainers } from './running-containers.ts';
 import { checkScheduling } from './scheduling.ts';
 import { checkVolumes } from './volumes.ts';
@@ -71,6 +71,7 @@ function* checkFailedPod(view: ClusterView, pod: Pod): Iterable<Fault> {
 function* checkBoundPod(view: ClusterView, pod: Pod): Iterable<Observation> {
   yield* checkCrashes(view, pod);
   yield* checkRunningContainers(view, pod);
+  yield* checkImpossibleProbes(view, pod);
   if (isPodReady(pod)) return;
   yield* checkImages(view, pod);
   yield* checkConfiguration(view, pod);

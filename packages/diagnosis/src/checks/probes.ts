@@ -13,6 +13,8 @@ type ProbeKind = 'readiness' | 'liveness' | 'startup';
 
 const minStartMs = 30_000;
 const maxStartMs = 600_000;
+/** After a burst, the kubelet records only one warning of a container in five minutes. */
+const eventGapMs = 660_000;
 
 /** Reports containers that are not ready, although they have run for as long as their probe tolerates failures. */
 export function* checkReadinessProbes(view: ClusterView, pod: Pod): Iterable<Fault> {
@@ -39,6 +41,25 @@ export function* checkReadinessProbes(view: ClusterView, pod: Pod): Iterable<Fau
   }
 }
 
+/** Reports startup and liveness probes whose port name or program does not exist. They never restart their container. */
+export function* checkImpossibleProbes(view: ClusterView, pod: Pod): Iterable<Fault> {
+  for (const one of containersOf(pod)) {
+    const { container, status } = one;
+    const kind = status.started === false ? 'startup' : 'liveness';
+    const probe = container[`${kind}Probe`];
+    if (probe === undefined || status.state?.running === undefined) continue;
+    const event = lastFailure(view, pod, container.name, kind);
+    if (event === undefined || !hasErrored(event)) continue;
+    // A program can appear later, but a port cannot.
+    const maxAgeMs = Math.min(
+      view.ageMs(status.state.running.startedAt),
+      eventGapMs + (probe.periodSeconds ?? 10) * 1000,
+    );
+    if (probe.exec && view.ageMs(event.lastTimestamp) > maxAgeMs) continue;
+    yield faultOf(pod, { ...explainProbe(view, pod, one, kind, event), part: container.name });
+  }
+}
+
 /** Returns the explanation for a container whose last run was ended by a probe. */
 export function explainFatalProbe(
   view: ClusterView,
@@ -53,7 +74,7 @@ export function explainFatalProbe(
     const event = lastFailure(view, pod, container.name, kind);
     // The kubelet records only some of many equal events.
     const isCurrent = event !== undefined && (!(eventTimeMs(event) < sinceMs) || (event.count ?? 1) >= 3);
-    if (isCurrent) return explainProbe(view, pod, crashed, kind, event);
+    if (isCurrent && !hasErrored(event)) return explainProbe(view, pod, crashed, kind, event);
   }
   return undefined;
 }
@@ -74,8 +95,16 @@ function usualStartMs(view: ClusterView, pod: Pod): number {
   });
 }
 
+/** Whether the event is about a probe that could not be carried out, and so had no result. */
+export function hasErrored({ message = '' }: Pick<Event, 'message'>): boolean {
+  return /^\w+ probe errored/.test(message);
+}
+
+/** Returns the last event of a probe. Errors that are not the pod's fault, such as a restart of the runtime, do not count. */
 function lastFailure(view: ClusterView, pod: Pod, container: string, kind: ProbeKind): Event | undefined {
   return view.lastEvent(pod, 'Unhealthy', ({ message = '', involvedObject: { fieldPath = '' } }) => {
+    if (hasErrored({ message }) && !/OCI runtime exec failed|port ".*" not found|strconv\.Atoi/.test(message))
+      return false;
     return fieldPath.endsWith(`{${container}}`) && message.toLowerCase().startsWith(kind);
   });
 }
@@ -89,7 +118,8 @@ function explainProbe(
 ): Explanation {
   const top = view.topOf(pod);
   const probe = container[`${kind}Probe`];
-  const effect = kind === 'readiness' ? 'is not ready' : 'keeps being restarted';
+  const isImpossible = event !== undefined && hasErrored(event);
+  const effect = effectOf(kind, isImpossible);
   const subject = `Container ${container.name} of ${titleOf(top)} ${effect}, because its ${kind} probe`;
   const evidence = event === undefined ? [] : [`Event: ${event.message}`];
   if (probe?.httpGet) evidence.push(`The probe requests ${probe.httpGet.path} on port ${probe.httpGet.port}.`);
@@ -99,9 +129,10 @@ function explainProbe(
   const isDeclared = port !== undefined && declared.includes(resolvePort(port, [container]) ?? 0);
   const isRefused = /refused|ECONNREFUSED/i.test(event?.message ?? '');
   if (port === undefined || isDeclared || !(isRefused || typeof port === 'string')) {
-    const message = event?.message?.replace(/^\w+ probe \w+: ?/, '');
-    const cause = `${subject} fails${message ? `: ${sentence(message)}` : '.'}`;
-    const repair = editPodsCommands(top, `correct ${kind}Probe, or give the program more time with a startupProbe`);
+    const message = event?.message?.replace(/^\w+ probe [\w ]+: ?/, '');
+    const cause = `${subject} ${isImpossible ? 'cannot be carried out' : 'fails'}${message ? `: ${sentence(message)}` : '.'}`;
+    const alternative = isImpossible ? '' : ', or give the program more time with a startupProbe';
+    const repair = editPodsCommands(top, `correct ${kind}Probe${alternative}`);
     return { reason: 'ProbeFails', cause, evidence, repair };
   }
   const hint = declared.length === 0 ? '' : ` The container declares port ${listNames(declared)}.`;
@@ -116,4 +147,10 @@ function explainProbe(
     evidence,
     repair,
   };
+}
+
+function effectOf(kind: ProbeKind, isImpossible: boolean): string {
+  if (kind === 'readiness') return 'is not ready';
+  if (!isImpossible) return 'keeps being restarted';
+  return kind === 'startup' ? 'is not ready' : 'is not checked';
 }

@@ -11,6 +11,7 @@ import { titleOf } from '../wording.ts';
 import { checkStaleConfiguration } from './changes.ts';
 import { logRepair } from './crashes.ts';
 import { containersOf } from './pod-state.ts';
+import { hasErrored } from './probes.ts';
 
 /** Time in which the other objects of an app are normally created, so that a program can reach them. */
 const settleMs = 45_000;
@@ -63,7 +64,7 @@ export function* checkRunningContainers(view: ClusterView, pod: Pod): Iterable<F
     yield* checkStaleConfiguration(view, pod, { container, status, isInit });
     const ended = status.lastState?.terminated;
     if (ended === undefined || view.ageMs(ended.finishedAt) > recentMs) continue;
-    const probe = view.lastEvent(pod, 'Unhealthy');
+    const probe = view.lastEvent(pod, 'Unhealthy', (event) => !hasErrored(event));
     yield faultOf(pod, {
       level: 'note',
       reason: 'Restarted',

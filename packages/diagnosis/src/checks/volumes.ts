@@ -1,5 +1,5 @@
 import type { Event, Node, Pod } from '@wherry/api';
-import { claimKeysOfPod, getCondition, isPodTerminal } from '@wherry/api/pod-logic';
+import { claimKeysOfPod, getCondition, isPodTerminal, withoutUnusedVolumes } from '@wherry/api/pod-logic';
 import { append, eventTimeMs, type ClusterView } from '../cluster-view.ts';
 import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
 import { kubectl } from '../repairs/commands.ts';
@@ -19,7 +19,8 @@ export function* checkVolumes(view: ClusterView, pod: Pod): Iterable<Observation
   const mount = view.lastEvent(pod, 'FailedMount')?.message ?? '';
   const driver = /driver name (\S+) not found in the list of registered CSI drivers/.exec(mount)?.[1];
   if (driver !== undefined) return yield explainMissingDriver(view, pod, driver, mount);
-  const message = view.lastEvent(pod, 'FailedAttachVolume', (event) => isUnresolved(view, pod, event))?.message;
+  const holdsPod = (event: Event): boolean => isUnresolved(view, pod, event) && !isUnused(view, pod, event);
+  const message = view.lastEvent(pod, 'FailedAttachVolume', holdsPod)?.message;
   if (message === undefined) return;
   if (/^(Multi-Attach error|Waiting for detach) /.test(message)) yield* explainMultiAttach(view, pod, message);
   else yield explainFailedAttach(view, pod, message);
@@ -30,6 +31,20 @@ function isUnresolved(view: ClusterView, pod: Pod, failure: Event): boolean {
   const volumeOf = ({ message = '' }: Event): string | undefined => /for volume "([^"]+)"/.exec(message)?.[1];
   const success = view.lastEvent(pod, 'SuccessfulAttachVolume', (event) => volumeOf(event) === volumeOf(failure));
   return success === undefined || eventTimeMs(success) < eventTimeMs(failure);
+}
+
+/** Whether no container uses the volume of a failure. The kubelet does not wait for such a volume. */
+function isUnused(view: ClusterView, pod: Pod, { message = '' }: Event): boolean {
+  const key = claimKeyIn(view, pod, message);
+  return key !== undefined && !claimKeysOfPod(withoutUnusedVolumes(pod)).includes(key);
+}
+
+/** Returns the key of the pod's claim whose volume a message names. */
+function claimKeyIn(view: ClusterView, pod: Pod, message: string): string | undefined {
+  return claimKeysOfPod(pod).find((one) => {
+    const [namespace, name = ''] = one.split('/');
+    return message.includes(`for volume "${view.get('PersistentVolumeClaim', name, namespace)?.spec.volumeName}"`);
+  });
 }
 
 function explainMissingDriver(view: ClusterView, pod: Pod, driver: string, message: string): Fault {
@@ -107,10 +122,7 @@ function holderOf(view: ClusterView, pod: Pod, message: string): Pod | undefined
       for (const key of claimKeysOfPod(one)) append(found, key, one);
     return found;
   });
-  const key = claimKeysOfPod(pod).find((one) => {
-    const [namespace, name = ''] = one.split('/');
-    return message.includes(`for volume "${view.get('PersistentVolumeClaim', name, namespace)?.spec.volumeName}"`);
-  });
+  const key = claimKeyIn(view, pod, message);
   const [first] = podsByClaim.get(key ?? '') ?? [];
   return first?.spec.nodeName === pod.spec.nodeName ? undefined : first;
 }

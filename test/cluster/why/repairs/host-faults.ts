@@ -23,7 +23,8 @@ const disk = (name: string, spec: object = {}, modes: object = {}) => [
   volume(name, { hostPath: undefined, csi: { driver, volumeHandle: name }, ...spec, ...modes }),
   claim(name, { storageClassName: '', volumeName: name, ...modes }),
 ];
-const user = (name: string, node: string) => pod(name, { pod: { ...withClaim('data').pod, ...onNode(node) } });
+const user = (name: string, node: string) =>
+  pod(name, { ...withClaim('data'), pod: { ...withClaim('data').pod, ...onNode(node) } });
 const registered = (more: object = {}) =>
   storage('CSINode', 'node-0', { spec: { drivers: [{ name: driver, nodeID: 'a', ...more }] } });
 const attachable = [
@@ -81,7 +82,7 @@ export const hostFaults: Record<string, Case> = {
   MissingDriver: stalled([...disk('data'), user('web', 'node-1'), warning('FailedMount', `driver name ${driver} not found in the list of registered CSI drivers`)]),
   NoAttacher: stalled([...attachable, user('web', 'node-1')], { after: [attaches] }),
   FailedAttachVolume: stalled([...attachable, user('web', 'node-1'), reports('volumeattachments', { attachError: { message: 'no such disk' } })], { after: [attaches] }),
-  MultiAttach: stalled([...attachable, claim('spare'), user('first', 'node-0'), attaches, web({ pod: { ...withClaim('data').pod, ...onNode('node-1') } })], { edit: 's/claimName: data/claimName: spare/' }),
+  MultiAttach: stalled([...attachable, claim('spare'), user('first', 'node-0'), attaches, web({ ...withClaim('data'), pod: { ...withClaim('data').pod, ...onNode('node-1') } })], { edit: 's/claimName: data/claimName: spare/' }),
   'MultiAttach between replicas': stalled([...attachable, 'cordon node-1', web(withClaim('data')), passes('5s'), attaches, 'uncordon node-1', 'cordon node-0', 'scale deployment/web --replicas=2', passes('5s'), 'uncordon node-0'], { edit: 's/^  replicas: 2/  replicas: 1/; /^    rollingUpdate:/,+2d; s/type: RollingUpdate/type: Recreate/' }),
   'MultiAttach without another pod': stalled([...attachable, user('first', 'node-0'), attaches, inUse, 'delete pod first --force', user('web', 'node-1')], { words: { NODE: 'node-0' }, after: [passes('20s'), isDetached, attaches] }),
   'MissingDriver on all nodes': otherClaim(storage('CSIDriver', driver, { spec: { preventPodSchedulingIfMissing: true } }), ...disk('data')),

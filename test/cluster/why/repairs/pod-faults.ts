@@ -61,6 +61,8 @@ export const podFaults: Record<string, Broken> = {
   'Crash of a postStart hook': { ...busybox('sleep 9999', { lifecycle: { postStart: { exec: { command: ['false'] } } } }), options: { programs: true }, edit: 's/"false"/"true"/' },
   RunsAsRoot: { container: { securityContext: { runAsNonRoot: true, runAsUser: 0 } }, edit: 's/runAsUser: 0/runAsUser: 7/' },
   ProbePort: { container: { ...serves, readinessProbe: { httpGet: { port: 81 } } }, behaviour: { listen: [8080], exit: { code: 0, afterMs: 1e9 } } },
+  'ProbePort with an unknown name': { container: { ...serves, livenessProbe: { httpGet: { port: 'www' } } } },
+  'ProbeFails without its program': { ...busybox('sleep 9999', { startupProbe: { exec: { command: ['chek'] } } }), options: { programs: true }, edit: 's/chek/date/' },
   ProbeFails: { container: { readinessProbe: { exec: { command: ['false'] } } }, edit: 's/"false"/"true"/' },
   NotReady: { pod: { initContainers: [container('first', shell('echo cannot connect; sleep 7777'))] }, edit: 's/7777/0/' },
   MissingSecret: withVolume({ secret: { secretName: 'login' } }),

@@ -141,3 +141,9 @@ test('a pod with more than 500 containers, 1,000 volumes or 1,000 referenced obj
   const containers = [{ name: 'c', envFrom: named(1_001).map((secretRef) => ({ secretRef })) }];
   expect(checkPodSize(pod('a', {}, { containers }))?.reason).toBe('TooManyReferences');
 });
+
+test('a static pod need not tolerate the taints of its node', () => {
+  const tainted: Node = { ...node, spec: { taints: [{ key: 'k', effect: 'NoExecute' }] } };
+  const metadata = { name: 'a', annotations: { 'kubernetes.io/config.source': 'file' } };
+  expect(refusal({ ...pod('a', {}), metadata }, [], { node: tainted })).toBeUndefined();
+});

@@ -2,7 +2,7 @@ import { findUntoleratedTaint, matchesNodeAffinity, podQosClass, type Node, type
 import { envReferences } from '../../env/container-env.ts';
 import { hostPorts, hostPortsConflict } from '../settings/host-ports.ts';
 import { requiresAppArmor } from '../settings/security-profiles.ts';
-import { allContainers, initContainers, isCritical, maxContainers } from '../state/pod-properties.ts';
+import { allContainers, initContainers, isCritical, isStaticPod, maxContainers } from '../state/pod-properties.ts';
 import type { AdmissionRejection } from './admission-rejection.ts';
 import { findResourceShortage, shortageMessage } from './resource-fit.ts';
 import { forbiddenSysctl } from './sysctls.ts';
@@ -98,7 +98,7 @@ function checkPredicates(pod: Pod, others: readonly Pod[], node: Node): Admissio
   if (hostPortsConflict(hostPorts(pod), others.flatMap(hostPorts))) {
     return failed('NodePorts', "node(s) didn't have free ports for the requested pod ports");
   }
-  if (findUntoleratedTaint(node.spec.taints, pod.spec.tolerations, ['NoExecute']) !== undefined) {
+  if (!isStaticPod(pod) && findUntoleratedTaint(node.spec.taints, pod.spec.tolerations, ['NoExecute']) !== undefined) {
     return failed('TaintToleration', "node(s) had taints that the pod didn't tolerate");
   }
   return undefined;

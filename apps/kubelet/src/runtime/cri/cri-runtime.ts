@@ -157,6 +157,8 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   async execSync(containerId: string, cmd: readonly string[], timeoutMs: number): Promise<ExecResult | 'timeout'> {
+    // A runtime that hangs must not look like a command that exceeds its timeout.
+    await converted(this.#cri.runtime.call('Version', {}));
     const request = { containerId, cmd, timeout: Math.ceil(timeoutMs / 1000) };
     try {
       const call = this.#cri.runtime.call('ExecSync', request, timerDelayMs(timeoutMs + execStartMs));

@@ -207,7 +207,7 @@ class DockerRuntime implements ContainerRuntime {
   }
 
   execSync(id: string, command: readonly string[], timeoutMs: number): Promise<ExecResult | 'timeout'> {
-    return execInContainer(this.#clients.dockerWithoutTimeout, id, command, timeoutMs);
+    return execInContainer(this.#clients, id, command, timeoutMs);
   }
 
   exec(id: string, command: readonly string[], options: StreamOptions, streams: ClientStreams): Promise<number> {

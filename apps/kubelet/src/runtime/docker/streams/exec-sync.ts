@@ -1,22 +1,26 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { ExecResult } from '../../container-runtime.ts';
+import { RuntimeError, RuntimeUnavailableError } from '../../runtime-error.ts';
+import type { DockerClients } from '../engine/docker-client.ts';
 import { LogFrameSplitter } from './log-frames.ts';
 
 const maxOutputBytes = 10 * 1024;
 const killRetryMs = 100;
 const maxKillAttempts = 100;
+/** Docker reports a command that it could not start with one of these exit codes, and without a process id. */
+const startFailureCodes = [126, 127, 128];
 
 /** Runs a command in a container. If it exceeds the timeout, the command and its child processes are killed. */
 export async function execInContainer(
-  docker: Docker,
+  { docker, dockerWithoutTimeout }: DockerClients,
   containerId: string,
   command: readonly string[],
   timeoutMs: number,
 ): Promise<ExecResult | 'timeout'> {
   const options = { Cmd: [...command], AttachStdout: true, AttachStderr: true };
   const exec = await docker.getContainer(containerId).exec(options);
-  const stream = await exec.start({});
+  const stream = await dockerWithoutTimeout.getExec(exec.id).start({});
   const splitter = new LogFrameSplitter();
   let output = '';
   stream.on('data', (chunk: Buffer) => {
@@ -40,8 +44,10 @@ export async function execInContainer(
     clearTimeout(timeout);
     stream.destroy();
   }
-  const { ExitCode: exitCode } = await exec.inspect();
-  return { exitCode: exitCode ?? -1, output };
+  const { ExitCode: exitCode, Pid: pid } = await exec.inspect();
+  if (exitCode === null) throw new RuntimeUnavailableError('the connection to Docker ended before the command');
+  if (pid === 0 && startFailureCodes.includes(exitCode)) throw new RuntimeError(output.trim());
+  return { exitCode, output };
 }
 
 /**

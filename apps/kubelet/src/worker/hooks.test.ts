@@ -1,0 +1,24 @@
+import { expect, test, vi } from 'vitest';
+import { newPodHistory } from '../pod/state/pod-history.ts';
+import { RuntimeError, RuntimeUnavailableError } from '../runtime/runtime-error.ts';
+import { runPostStart } from './hooks.ts';
+import type { PodHandle } from './pod-handle.ts';
+
+async function postStartAfter(error: Error) {
+  const execSync = vi.fn().mockRejectedValueOnce(error).mockResolvedValue({ exitCode: 0, output: '' });
+  const parts = { runtime: { execSync }, recorder: { event: vi.fn() }, log: { warn: vi.fn() } };
+  const history = newPodHistory(0);
+  const container = { name: 'c', lifecycle: { postStart: { exec: { command: ['true'] } } } };
+  const pod = { metadata: { name: 'p' }, spec: { containers: [container] } };
+  await new Promise((wake) => runPostStart({ history, parts, wake } as unknown as PodHandle, pod, container, 'id', ''));
+  return { state: history.hooks['id'], log: JSON.stringify(parts.log.warn.mock.calls) };
+}
+
+test('a postStart hook waits for a runtime that is away', async () => {
+  expect(await postStartAfter(new RuntimeUnavailableError('away'))).toMatchObject({ state: 'done' });
+});
+
+test('a hook that the runtime refuses has failed, and the log has the reason', async () => {
+  const failed = { state: 'failed', log: expect.stringContaining('no such program') };
+  expect(await postStartAfter(new RuntimeError('no such program'))).toEqual(failed);
+});

@@ -8,7 +8,7 @@ const ladder = {
   diagnosis: ['api', 'apimachinery'],
   client: ['api', 'apimachinery'],
   'command-line': ['client', 'api', 'apimachinery'],
-  kubectl: ['command-line', 'client', 'api', 'apimachinery', 'streaming'],
+  kubectl: ['command-line', 'client', 'api', 'apimachinery', 'streaming', 'pki'],
   raft: [],
   store: ['raft'],
   pki: [],

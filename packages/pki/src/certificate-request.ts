@@ -82,6 +82,12 @@ export async function readCertificateRequest(text: string): Promise<CertificateR
   };
 }
 
+/** Returns a function that looks up an attribute in the subject of a request, by its short name or its OID. */
+export async function readRequestSubject(text: string): Promise<(attribute: string) => string[]> {
+  const subject = subjectOf(await parseRequest(text));
+  return (attribute) => subject.getField(attribute);
+}
+
 /** Returns the reason why the API rejects a certificate request, or undefined if it is valid. */
 export async function certificateRequestError(text: string): Promise<string | undefined> {
   if (/-----BEGIN ([A-Z ]+)-----/.exec(text)?.[1] !== 'CERTIFICATE REQUEST') return wrongBlock;

@@ -107,6 +107,7 @@ export function hideRandomParts(text: string): string {
       .replaceAll(/(?<=[nN]odePort"?: ?)3(?!00[89]0)\d{4}/g, 'PORT')
       .replaceAll(/-----BEGIN [^-]+-----[^-]+|\b(LS0tLS1|eyJ)[\w+/=.-]{200,}/g, 'KEY')
       .replaceAll(/((?:resourceVersion|Resource Version)\\?"?: *\\?"?)\d+/g, '$1VERSION')
+      .replaceAll(/(?<=\(lasts )\w+/g, 'AGE')
       .replaceAll(/(?<=RenewTime: +)\w{3}, \d\d \w{3} \d{4} [\d:]{8}/g, 'TIME')
       .replaceAll(/\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[-+]\d\d:\d\d)\b/g, 'TIME'),
   );

@@ -54,7 +54,7 @@ const replacements: Readonly<Record<string, Replacement>> = {
   'tar-stream': { absent: 'extract pack' },
   ws: { '../../../../node_modules/ws/wrapper.mjs': 'WebSocket WebSocketServer' },
   '@wherry/pki': { absent: 'createCa ensureClusterPki issue' },
-  '@wherry/pki/certificate-request': { absent: 'certificateRequestError readCertificateRequest' },
+  '@wherry/pki/certificate-request': { absent: 'certificateRequestError readCertificateRequest readRequestSubject' },
   '@wherry/pki/verify': { absent: 'connectVerified' },
   '@wherry/raft/transport': { absent: 'fetchMembers GrpcTransport' },
   '@wherry/tracing': { absent: 'startTracing' },

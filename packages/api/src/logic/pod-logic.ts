@@ -2,4 +2,4 @@
 export { getCondition, isPodActive, isPodReady, isPodTerminal } from './conditions.ts';
 export { podLimits, podRequests } from './pod-requests.ts';
 export { findUntoleratedTaint, matchesNodeAffinity } from './scheduling.ts';
-export { claimKeysOfPod, withoutUnusedVolumes } from './volume-binding.ts';
+export { claimKeysOfPod, storageClassOf, withoutUnusedVolumes } from './volume-binding.ts';

@@ -8,7 +8,7 @@ export interface PolicyRule {
   readonly nonResourceURLs?: readonly string[] | null | undefined;
 }
 
-/** Splits a rule into one rule per API group, resource and name, and one per URL. */
+/** Splits a rule into one rule per API group, resource and name, and one per URL and verb. */
 export function splitRule(rule: PolicyRule): PolicyRule[] {
   const { verbs } = rule;
   const names = rule.resourceNames ?? [];
@@ -20,7 +20,8 @@ export function splitRule(rule: PolicyRule): PolicyRule[] {
       for (const name of names) parts.push({ ...part, resourceNames: [name] });
     }
   }
-  for (const url of rule.nonResourceURLs ?? []) parts.push({ verbs, nonResourceURLs: [url] });
+  for (const url of rule.nonResourceURLs ?? [])
+    for (const verb of verbs) parts.push({ verbs: [verb], nonResourceURLs: [url] });
   return parts;
 }
 

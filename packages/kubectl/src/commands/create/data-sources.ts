@@ -37,7 +37,7 @@ export async function readDataSources(sources: DataSources, cwd: string): Promis
   for (const literal of sources['from-literal']) {
     const equals = literal.indexOf('=');
     if (equals < 1) throw new CliError(`invalid literal source ${literal}, expected key=value`);
-    add(literal.slice(0, equals), Buffer.from(unquoted(literal.slice(equals + 1))));
+    add(literal.slice(0, equals), Buffer.from(literal.slice(equals + 1)));
   }
   for (const file of sources['from-env-file']) {
     const content = await readTextFile(resolve(cwd, file)).catch((error: unknown) => {
@@ -52,11 +52,6 @@ export async function readDataSources(sources: DataSources, cwd: string): Promis
     }
   }
   return data;
-}
-
-function unquoted(value: string): string {
-  const quote = value[0];
-  return value.length > 1 && (quote === '"' || quote === "'") && value.endsWith(quote) ? value.slice(1, -1) : value;
 }
 
 async function addFile(source: string, cwd: string, add: (key: string, value: Buffer) => void): Promise<void> {

@@ -1,3 +1,4 @@
+import { generateName } from '@wherry/basics';
 import { CliError, defineCommand, int, list } from '@wherry/command-line';
 import { builtInResource, createFromFlags, createFlags, requireName } from './create-from-flags.ts';
 
@@ -36,11 +37,11 @@ wherry create deployment web --image=nginx --replicas=3 --port=80`,
         template: {
           metadata: { labels: { app: name } },
           spec: {
-            containers: image.map((ref) => ({
+            containers: image.map((ref, index) => ({
               ...(command.length > 0 ? { command } : {}),
               image: ref,
               name: containerName(ref),
-              ...(port >= 0 ? { ports: [{ containerPort: port }] } : {}),
+              ...(port >= 0 && index === 0 ? { ports: [{ containerPort: port }] } : {}),
               resources: {},
             })),
           },
@@ -51,10 +52,8 @@ wherry create deployment web --image=nginx --replicas=3 --port=80`,
   },
 });
 
-/** Returns the last path segment of the image name, without tag and digest. */
+/** Returns the last path segment of the image name, without tag and digest. A name that must be changed gets a random suffix. */
 function containerName(image: string): string {
-  return (image.split('/').at(-1) ?? image)
-    .replace(/[@:].*$/, '')
-    .replaceAll(/[_.]/g, '-')
-    .toLowerCase();
+  const name = (image.split('/').at(-1) ?? image).replace(/[@:].*$/, '');
+  return /[_.]/.test(name) ? generateName(`${name.replaceAll(/[_.]/g, '-')}-`) : name;
 }

@@ -86,7 +86,7 @@ function rulesByHost(rules: readonly IngressRule[]): object[] {
 function tlsOf(rules: readonly IngressRule[]): { tls?: object[] } {
   const hostsOf = new Map<string, Set<string>>();
   for (const { tls, secret = '', host } of rules) {
-    if (tls === undefined) continue;
+    if (tls === undefined || (!host && !secret)) continue;
     const hosts = hostsOf.get(secret) ?? new Set();
     if (host) hosts.add(host);
     hostsOf.set(secret, hosts);

@@ -1,4 +1,4 @@
-import { parseQuantity } from '@wherry/apimachinery';
+import { formatQuantity, parseQuantity } from '@wherry/apimachinery';
 import { CliError, defineCommand, string } from '@wherry/command-line';
 import { builtInResource, createFromFlags, createFlags, requireName } from './create-from-flags.ts';
 
@@ -34,6 +34,7 @@ wherry create quota small --hard=cpu=1,memory=1Gi,pods=2`,
   },
   run: async (invocation) => {
     const { flags } = invocation;
+    if (flags.scopes && flags.scopes.split(',').includes('')) throw new CliError('invalid resource quota scope ""');
     const name = requireName(invocation);
     await createFromFlags(
       invocation,
@@ -60,11 +61,10 @@ export function readResourceList(text: string): Record<string, string> {
       throw new CliError(`Invalid argument syntax ${pair}, expected <resource>=<value>`);
     }
     try {
-      parseQuantity(quantity);
+      list[resource] = formatQuantity(parseQuantity(quantity));
     } catch (error) {
       throw new CliError((error as Error).message);
     }
-    list[resource] = quantity;
   }
   return list;
 }

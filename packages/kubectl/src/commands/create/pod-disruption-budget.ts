@@ -22,6 +22,8 @@ wherry create pdb web --selector=app=web --min-available=2`,
     if (!flags.selector) throw new CliError('a selector must be specified');
     if (!min && !max) throw new CliError('one of min-available or max-unavailable must be specified');
     if (min && max) throw new CliError('min-available and max-unavailable cannot be both specified');
+    if (!/^\d+%?$/.test(min || max))
+      throw new CliError(`invalid format specified for ${min ? 'min-available' : 'max-unavailable'}`);
     await createFromFlags(
       invocation,
       builtInResource('policy', 'PodDisruptionBudget', 'poddisruptionbudgets'),

@@ -53,7 +53,7 @@ async function clusterRoleOf(
   if (given['aggregation-rule'].length > 0) {
     if (urls.length + verbs.length + given.resource.length + given['resource-name'].length > 0) {
       throw new CliError(
-        'aggregation rule must be specified without nonResourceURLs, resources or resourceNames, verbs',
+        'aggregation rule must be specified without nonResourceURLs, verbs, resources or resourceNames',
       );
     }
     const matchLabels = parseLabelPairs(given['aggregation-rule']).set;
@@ -73,12 +73,12 @@ async function clusterRoleOf(
     for (const url of urls) {
       if (url === '*') continue;
       if (url === '' || !url.startsWith('/')) throw new CliError('nonResourceURL should start with /');
-      if (/\*./.test(url)) throw new CliError('nonResourceURL only supports wildcard matches when it is at the end');
+      if (/\*./.test(url)) throw new CliError("nonResourceURL only supports wildcard matches when '*' is at the end");
     }
   }
   const refs = await readRuleResources(invocation, given.resource, verbs);
   const rules: RoleRule[] = buildRules(verbs, refs, given['resource-name']);
-  if (urls.length > 0) rules.push({ nonResourceURLs: urls, verbs });
+  if (urls.length > 0) rules.push({ nonResourceURLs: [...new Set(urls)], verbs });
   return { rules };
 }
 
@@ -152,6 +152,10 @@ export async function readRuleResources(
     }
     const [type = '', ...rest] = arg.split('/');
     const [name = '', ...group] = type.split('.');
+    if (name === '*') {
+      refs.push({ group: group.join('.'), resource: name, subresource: rest.join('/') });
+      continue;
+    }
     const found = findApiResource(known, type);
     const resource = { group: found?.group ?? group.join('.'), resource: found?.plural ?? name };
     const isSpecial = isSpecialVerbResource(verbs, resource.resource, resource.group);
@@ -161,7 +165,7 @@ export async function readRuleResources(
   return refs;
 }
 
-/** Returns one rule per API group, in the order of the flags. */
+/** Returns one rule per API group, sorted by group. */
 export function buildRules(
   verbs: readonly string[],
   refs: readonly ResourceRef[],
@@ -172,7 +176,8 @@ export function buildRules(
     const resources = groups.get(group) ?? [];
     groups.set(group, [...new Set([...resources, subresource ? `${resource}/${subresource}` : resource])]);
   }
-  return [...groups].map(([group, resources]) => ({
+  const sorted = [...groups].toSorted(([a], [b]) => (a < b ? -1 : 1));
+  return sorted.map(([group, resources]) => ({
     apiGroups: [group],
     ...(names.length > 0 ? { resourceNames: [...new Set(names)] } : {}),
     resources,

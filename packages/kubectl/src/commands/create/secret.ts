@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { CliError, type CommandSpec, defineCommand, fileErrorReason, string } from '@wherry/command-line';
+import { escapeJson } from '../../json.ts';
 import { readDataSources, dataSourceFlags } from './data-sources.ts';
 import {
   appendHashFlag,
@@ -121,7 +122,7 @@ const dockerRegistry = defineCommand({
     } else {
       const auth = Buffer.from(`${username}:${password}`).toString('base64');
       const entry = { username, password, ...(email ? { email } : {}), auth };
-      const config = JSON.stringify({ auths: { [flags['docker-server']]: entry } });
+      const config = escapeJson(JSON.stringify({ auths: { [flags['docker-server']]: entry } }));
       data = { '.dockerconfigjson': Buffer.from(config).toString('base64') };
     }
     await createSecretOf(invocation, name, { data, type: 'kubernetes.io/dockerconfigjson' });

@@ -1,3 +1,4 @@
+import { isDns1123Subdomain, isPortName, isPortNumber } from '@wherry/apimachinery';
 import { CliError, type CommandSpec, defineCommand, int, list, string } from '@wherry/command-line';
 import {
   builtInResource,
@@ -43,12 +44,15 @@ function parsePorts(pairs: readonly string[], nodePort = 0): Record<string, unkn
         `invalid port ${JSON.stringify(pair)}: must be PORT or PORT:TARGETPORT, each between 1 and 65535`,
       );
     }
+    const targetPort = /^\d+$/.test(second) ? Number(second) : second;
+    const problems = typeof targetPort === 'number' ? isPortNumber(targetPort) : isPortName(targetPort);
+    if (problems.length > 0) throw new CliError(problems.join(','));
     return {
       name: pair.replace(':', '-'),
       ...(nodePort > 0 ? { nodePort } : {}),
       port,
       protocol: 'TCP',
-      targetPort: /^\d+$/.test(second) ? Number(second) : second,
+      targetPort,
     };
   });
 }
@@ -110,6 +114,9 @@ const externalName = defineCommand({
   run: async (invocation) => {
     const externalName = invocation.flags['external-name'];
     if (!externalName) throw new CliError('required flag(s) "external-name" not set');
+    // Unlike kubectl, the API accepts a dot at the end.
+    if (isDns1123Subdomain(externalName.replace(/\.$/, '')).length > 0)
+      throw new CliError(`invalid service external name ${externalName}`);
     const ports = parsePorts(invocation.flags.tcp);
     await createServiceOfType(invocation, 'ExternalName', ports, { externalName });
   },

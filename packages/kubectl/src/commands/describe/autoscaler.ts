@@ -4,6 +4,7 @@ import { formatLocalTime, writeMetadata, type DescriptionWriter } from './descri
 
 type Spec = HorizontalPodAutoscaler['spec'];
 type Target = NonNullable<NonNullable<Spec>['metrics']>[number];
+type ScalingRules = NonNullable<NonNullable<Spec>['behavior']>['scaleUp'];
 type Current = NonNullable<NonNullable<HorizontalPodAutoscaler['status']>['currentMetrics']>[number];
 
 export function describeHorizontalPodAutoscaler(writer: DescriptionWriter, object: Unstructured): void {
@@ -16,6 +17,11 @@ export function describeHorizontalPodAutoscaler(writer: DescriptionWriter, objec
   spec.metrics?.forEach((metric, i) => writer.line(1, metricLine(metric, status?.currentMetrics?.[i])));
   writer.line(0, `Min replicas:\t${spec.minReplicas ?? '<unset>'}`);
   writer.line(0, `Max replicas:\t${spec.maxReplicas ?? 0}`);
+  if (spec.behavior) {
+    writer.line(0, 'Behavior:');
+    writeScalingRules(writer, 'Scale Up', spec.behavior.scaleUp);
+    writeScalingRules(writer, 'Scale Down', spec.behavior.scaleDown);
+  }
   writer.line(0, `${kind} pods:\t${status?.currentReplicas ?? 0} current / ${status?.desiredReplicas ?? 0} desired`);
   if (!status?.conditions?.length) return;
   writer.line(0, 'Conditions:');
@@ -26,35 +32,41 @@ export function describeHorizontalPodAutoscaler(writer: DescriptionWriter, objec
   }
 }
 
+function writeScalingRules(writer: DescriptionWriter, title: string, rules: ScalingRules): void {
+  if (!rules) return;
+  const { stabilizationWindowSeconds: seconds, selectPolicy = 'Max', policies = [] } = rules;
+  writer.line(1, `${title}:`);
+  if (seconds !== undefined) writer.line(2, `Stabilization Window: ${seconds} seconds`);
+  if (policies.length > 0) writer.line(2, `Select Policy: ${selectPolicy}`).line(2, 'Policies:');
+  for (const { type, value, periodSeconds } of policies)
+    writer.line(3, `- Type: ${type}\tValue: ${value}\tPeriod: ${periodSeconds} seconds`);
+}
+
 function metricLine(metric: Target, current: Current | undefined): string {
-  const { resource, pods, external, object, containerResource } = metric;
+  const { pods, external, object, containerResource } = metric;
+  const resource = metric.resource ?? containerResource;
   if (resource) {
-    const now = current?.resource?.current;
+    const now = (current?.resource ?? current?.containerResource)?.current;
+    const container = containerResource ? ` of container "${containerResource.container}"` : '';
     const { averageUtilization, averageValue } = resource.target;
     if (averageUtilization === undefined) {
-      return `resource ${resource.name} on pods:\t${now?.averageValue ?? '<unknown>'} / ${averageValue ?? ''}`;
+      return `resource ${resource.name}${container} on pods:\t${now?.averageValue ?? '<unknown>'} / ${averageValue ?? ''}`;
     }
     const used =
       now?.averageUtilization === undefined ? '<unknown>' : `${now.averageUtilization}% (${now.averageValue})`;
-    return `resource ${resource.name} on pods  (as a percentage of request):\t${used} / ${averageUtilization}%`;
+    return `resource ${resource.name}${container} on pods  (as a percentage of request):\t${used} / ${averageUtilization}%`;
   }
   if (pods) {
     const now = current?.pods?.current.averageValue ?? '<unknown>';
     return `${JSON.stringify(pods.metric.name)} on pods:\t${now} / ${pods.target.averageValue ?? ''}`;
   }
-  if (external) {
-    const { averageValue, value } = external.target;
-    const now = current?.external?.current;
-    const name = JSON.stringify(external.metric.name);
-    if (averageValue !== undefined) {
-      return `${name} (target average value):\t${now?.averageValue ?? '<unknown>'} / ${averageValue}`;
-    }
-    return `${name} (target value):\t${now?.value ?? '<unknown>'} / ${value ?? ''}`;
-  }
-  if (object) {
-    const { kind, name } = object.describedObject;
-    const now = current?.object?.current.value ?? '<unknown>';
-    return `${JSON.stringify(object.metric.name)} on ${kind}/${name} (target value):\t${now} / ${object.target.value ?? ''}`;
-  }
-  return `resource ${containerResource?.name ?? ''} of container "${containerResource?.container ?? ''}" on pods:\t<unknown>`;
+  const source = external ?? object;
+  if (!source) return `<unknown metric type ${JSON.stringify(metric.type)}>`;
+  const { averageValue, value } = source.target;
+  const now = (current?.external ?? current?.object)?.current;
+  const place = object ? ` on ${object.describedObject.kind}/${object.describedObject.name}` : '';
+  const name = JSON.stringify(source.metric.name) + place;
+  if (averageValue !== undefined)
+    return `${name} (target average value):\t${now?.averageValue ?? '<unknown>'} / ${averageValue}`;
+  return `${name} (target value):\t${now?.value ?? '<unknown>'} / ${value ?? ''}`;
 }

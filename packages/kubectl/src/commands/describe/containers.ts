@@ -1,5 +1,6 @@
 import type { Container, ContainerPort, ContainerState, ContainerStatus, EnvVar, Probe } from '@wherry/api';
 import { quantityMilliValue } from '@wherry/apimachinery';
+import { joinHostPort } from '@wherry/basics';
 import { formatLocalTime, type DescriptionWriter } from './description-writer.ts';
 
 export interface WriteContainersOptions {
@@ -30,8 +31,7 @@ export function writeContainers(
       writer.line(2, `Ready:\t${status.ready ? 'True' : 'False'}`);
       writer.line(2, `Restart Count:\t${status.restartCount}`);
     }
-    writeResources(writer, 'Limits', container.resources?.limits);
-    writeResources(writer, 'Requests', container.resources?.requests);
+    writeResources(writer, 2, container.resources);
     if (container.livenessProbe) writer.line(2, `Liveness:\t${formatProbe(container.livenessProbe)}`);
     if (container.readinessProbe) writer.line(2, `Readiness:\t${formatProbe(container.readinessProbe)}`);
     if (container.startupProbe) writer.line(2, `Startup:\t${formatProbe(container.startupProbe)}`);
@@ -90,15 +90,20 @@ function writeState(writer: DescriptionWriter, title: string, state: ContainerSt
   }
 }
 
-function writeResources(
-  writer: DescriptionWriter,
-  title: string,
-  amounts: Readonly<Record<string, string>> | undefined,
-): void {
-  const names = Object.keys(amounts ?? {}).toSorted();
-  if (names.length === 0) return;
-  writer.line(2, `${title}:`);
-  for (const name of names) writer.line(3, `${name}:\t${amounts?.[name]}`);
+export function writeResources(writer: DescriptionWriter, level: number, resources: Container['resources']): void {
+  for (const [title, amounts = {}] of Object.entries({ Limits: resources?.limits, Requests: resources?.requests })) {
+    const names = Object.keys(amounts).toSorted();
+    if (names.length > 0) writer.line(level, `${title}:`);
+    for (const name of names) writer.line(level + 1, `${name}:\t${amounts[name]}`);
+  }
+}
+
+/** Escapes a path as Go's URLs do, even its question mark. */
+function escapePath(path: string): string {
+  return encodeURI(path.toWellFormed()).replaceAll(
+    /[?#!'()*]/g,
+    (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`,
+  );
 }
 
 function formatProbe(probe: Probe): string {
@@ -108,7 +113,8 @@ function formatProbe(probe: Probe): string {
   if (probe.exec) return `exec [${(probe.exec.command ?? []).join(' ')}] ${times}`;
   if (probe.httpGet) {
     const { scheme = 'HTTP', host = '', port, path = '' } = probe.httpGet;
-    return `http-get ${scheme.toLowerCase()}://${host}:${port}${path.startsWith('/') || path === '' ? path : `/${path}`} ${times}`;
+    const absolute = path.startsWith('/') || path === '' ? path : `/${path}`;
+    return `http-get ${scheme.toLowerCase()}://${joinHostPort(host, port)}${escapePath(absolute)} ${times}`;
   }
   if (probe.tcpSocket) return `tcp-socket ${probe.tcpSocket.host ?? ''}:${probe.tcpSocket.port} ${times}`;
   if (probe.grpc) return `grpc <pod>:${probe.grpc.port} ${probe.grpc.service ?? ''} ${times}`;
@@ -140,7 +146,9 @@ function writeEnv(
     writer.line(3, `${env.name}:\t${fieldValue?.(fieldPath) ?? ''} (${apiVersion}:${fieldPath})`);
   } else if (from.resourceFieldRef) {
     const { resource, divisor } = from.resourceFieldRef;
-    writer.line(3, `${env.name}:\t${resourceValue(container, resource, divisor)} (${resource})`);
+    const value = resourceValue(container, resource, divisor);
+    const isUnlimited = value === '0' && ['limits.cpu', 'limits.memory'].includes(resource);
+    writer.line(3, `${env.name}:\t${isUnlimited ? 'node allocatable' : value} (${resource})`);
   } else if (from.secretKeyRef) {
     const { key, name, optional = false } = from.secretKeyRef;
     writer.line(3, `${env.name}:\t<set to the key '${key}' in secret '${name}'>\tOptional: ${optional}`);
@@ -166,4 +174,8 @@ function writeMounts(writer: DescriptionWriter, container: Container): void {
     const flags = [readOnly ? 'ro' : 'rw', ...(subPath ? [`path=${JSON.stringify(subPath)}`] : [])];
     writer.line(3, `${mountPath} from ${name} (${flags.join(',')})`);
   }
+  const devices = (container.volumeDevices ?? []).toSorted((a, b) => (a.devicePath < b.devicePath ? -1 : 1));
+  // kubectl repeats the `<none>` of the mounts here.
+  if (devices.length > 0) writer.line(2, `Devices:${mounts.length === 0 ? '\t<none>' : ''}`);
+  for (const { devicePath, name } of devices) writer.line(3, `${devicePath} from ${name}`);
 }

@@ -4,10 +4,17 @@ import { serverResources } from '../../resources/discovery.ts';
 import { type ApiResource, findApiResource } from '../../resources/api-resource.ts';
 import { getObject, listObjects } from '../../resources/read-objects.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
+import { describePersistentVolumeClaim } from './claims.ts';
 import { describeConfigMap, describeNamespace, describeSecret, describeServiceAccount } from './configuration.ts';
 import { writeEvents } from './events.ts';
 import { describeGeneric } from './generic.ts';
-import { describeEndpoints, describeEndpointSlice, describeService } from './networking.ts';
+import {
+  describeEndpoints,
+  describeEndpointSlice,
+  describeIpAddress,
+  describeService,
+  describeServiceCidr,
+} from './networking.ts';
 import { describeNode } from './node.ts';
 import { DescriptionWriter } from './description-writer.ts';
 import { describePod } from './pod.ts';
@@ -27,13 +34,13 @@ interface Describer {
   readonly withoutEvents?: boolean;
 }
 
-type DescribeFunction = (writer: DescriptionWriter, object: Unstructured, pods: readonly Pod[]) => void;
+type DescribeFunction = (writer: DescriptionWriter, object: Unstructured, pods: readonly Pod[]) => void | Promise<void>;
 
 /** Loads the module of a describer on first use. With `needs`, the pods of the namespace are read too. */
 function lazyDescriber(load: () => Promise<DescribeFunction>, needs?: 'pods'): Describer['describe'] {
   return async (writer, subject) => {
     const [lines, pods] = await Promise.all([load(), needs ? listRelated<Pod>(subject, needs) : []]);
-    lines(writer, subject.object, pods);
+    await lines(writer, subject.object, pods);
   };
 }
 
@@ -53,13 +60,16 @@ const describers: Readonly<Record<string, Describer>> = {
   services: {
     describe: async (writer, subject) => {
       const selector = `kubernetes.io/service-name=${subject.object.metadata.name}`;
-      const slices = await listRelated<EndpointSlice>(subject, 'endpointslices.discovery.k8s.io', { selector });
-      describeService(writer, subject.object, slices);
+      const slices = await listRelated<EndpointSlice>(subject, 'endpointslices.discovery.k8s.io', { selector }).catch(
+        ignoreForbidden,
+      );
+      describeService(writer, subject.object, slices ?? []);
     },
   },
   'deployments.apps': {
     describe: async (writer, subject) => {
-      describeDeployment(writer, subject.object, await listRelated<ReplicaSet>(subject, 'replicasets.apps'));
+      const replicaSets = await listRelated<ReplicaSet>(subject, 'replicasets.apps').catch(ignoreForbidden);
+      describeDeployment(writer, subject.object, replicaSets ?? []);
     },
   },
   'replicasets.apps': {
@@ -75,9 +85,22 @@ const describers: Readonly<Record<string, Describer>> = {
     describe: lazyDescriber(async () => (await import('./workloads.ts')).describeReplicationController, 'pods'),
   },
   persistentvolumeclaims: {
-    describe: lazyDescriber(async () => (await import('./storage.ts')).describePersistentVolumeClaim, 'pods'),
+    describe: async (writer, subject) =>
+      describePersistentVolumeClaim(writer, subject.object, await listRelated<Pod>(subject, 'pods'), subject.now),
   },
-  persistentvolumes: { describe: lazyDescriber(async () => (await import('./storage.ts')).describePersistentVolume) },
+  persistentvolumes: {
+    describe: async (writer, { object, now }) =>
+      (await import('./storage.ts')).describePersistentVolume(writer, object, now),
+  },
+  'csinodes.storage.k8s.io': { describe: lazyDescriber(async () => (await import('./storage.ts')).describeCsiNode) },
+  'volumeattributesclasses.storage.k8s.io': {
+    describe: lazyDescriber(async () => (await import('./storage.ts')).describeVolumeAttributesClass),
+  },
+  'certificatesigningrequests.certificates.k8s.io': {
+    describe: lazyDescriber(async () => (await import('./certificate-request.ts')).describeCertificateRequest),
+  },
+  'servicecidrs.networking.k8s.io': { describe: (writer, { object }) => describeServiceCidr(writer, object) },
+  'ipaddresses.networking.k8s.io': { describe: (writer, { object }) => describeIpAddress(writer, object) },
   'storageclasses.storage.k8s.io': {
     describe: lazyDescriber(async () => (await import('./storage.ts')).describeStorageClass),
   },
@@ -102,9 +125,7 @@ const describers: Readonly<Record<string, Describer>> = {
   'ingressclasses.networking.k8s.io': {
     describe: lazyDescriber(async () => (await import('./policies.ts')).describeIngressClass),
   },
-  'horizontalpodautoscalers.autoscaling': {
-    describe: lazyDescriber(async () => (await import('./autoscaler.ts')).describeHorizontalPodAutoscaler),
-  },
+  'horizontalpodautoscalers.autoscaling': { describe: autoscalerWithMetrics },
   'ingresses.networking.k8s.io': { describe: ingressWithBackends },
   'roles.rbac.authorization.k8s.io': role,
   'clusterroles.rbac.authorization.k8s.io': role,
@@ -124,11 +145,16 @@ export async function describeObject(subject: Subject, showEvents: boolean): Pro
     describers[resource.group ? `${resource.plural}.${resource.group}` : resource.plural] ?? genericDescriber;
   const writer = new DescriptionWriter();
   const [events] = await Promise.all([
-    showEvents && !describer.withoutEvents ? eventsAbout(subject) : [],
+    showEvents && !describer.withoutEvents ? eventsAbout(subject).catch(ignoreForbidden) : [],
     describer.describe(writer, subject),
   ]);
-  if (showEvents && !describer.withoutEvents) writeEvents(writer, events, subject.now);
+  if (showEvents && !describer.withoutEvents) writeEvents(writer, events ?? [], subject.now);
   return writer.render();
+}
+
+/** As in kubectl, a user who may read an object gets its description, even without access to some related objects. */
+function ignoreForbidden(error: unknown): undefined {
+  if (!isStatusReason(error, 'Forbidden')) throw error;
 }
 
 async function listRelated<T>(
@@ -165,6 +191,14 @@ async function eventsOf(subject: Subject, uid: string | undefined): Promise<Even
   return await listRelated<Event>(subject, 'events', { fieldSelector });
 }
 
+/** A file can name the version v1, which has no list of metrics. */
+async function autoscalerWithMetrics(writer: DescriptionWriter, { session, resource, object }: Subject): Promise<void> {
+  const { describeHorizontalPodAutoscaler } = await import('./autoscaler.ts');
+  const { namespace, name = '' } = object.metadata;
+  const info = { resource: { ...resource, version: 'v2' }, namespace, name, source: '' };
+  describeHorizontalPodAutoscaler(writer, resource.version === 'v1' ? await getObject(session, info) : object);
+}
+
 async function ingressWithBackends(writer: DescriptionWriter, subject: Subject): Promise<void> {
   const [{ describeIngress }, services, slices] = await Promise.all([
     import('./networking.ts'),
@@ -188,19 +222,19 @@ async function nodeWithPods(writer: DescriptionWriter, subject: Subject): Promis
   const { session, object, now } = subject;
   const name = object.metadata.name ?? '';
   const leases = findApiResource(await serverResources(session), 'leases.coordination.k8s.io');
-  const readLease = async (): Promise<Lease | undefined> => {
-    if (!leases) return undefined;
+  const readLease = async (): Promise<Lease | Error> => {
+    if (!leases) return new Error('the server has no leases');
     try {
       const info = { resource: leases, namespace: 'kube-node-lease', name, source: '' };
       return (await getObject(session, info)) as unknown as Lease;
     } catch (error) {
-      if (isStatusReason(error, 'NotFound') || isStatusReason(error, 'Forbidden')) return undefined;
+      if (isStatusReason(error, 'NotFound') || isStatusReason(error, 'Forbidden')) return error as Error;
       throw error;
     }
   };
   const [lease, pods] = await Promise.all([
     readLease(),
-    listRelated<Pod>(subject, 'pods', { fieldSelector: `spec.nodeName=${name}` }),
+    listRelated<Pod>(subject, 'pods', { fieldSelector: `spec.nodeName=${name}` }).catch(ignoreForbidden),
   ]);
   describeNode(writer, object, lease, pods, now);
 }

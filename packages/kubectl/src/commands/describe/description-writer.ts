@@ -1,3 +1,4 @@
+import type { Namespace } from '@wherry/api';
 import { descriptionLayout, alignColumns } from '@wherry/command-line';
 import type { Unstructured } from '../../resources/unstructured.ts';
 
@@ -5,14 +6,19 @@ import type { Unstructured } from '../../resources/unstructured.ts';
 export class DescriptionWriter {
   #text = '';
 
-  /** Adds text without indentation. */
+  /** Adds text without indentation. As in kubectl, the text of an object cannot control the terminal. */
   add(text: string): this {
-    this.#text += text;
+    this.#text += text.replaceAll('\x1b', '^[').replaceAll('\r', '\\r');
     return this;
   }
 
   line(level: number, text: string): this {
     return this.add(`${'  '.repeat(level)}${text}\n`);
+  }
+
+  /** Adds a title with one value per line, or with `<none>`. */
+  list(level: number, title: string, values: readonly string[]): this {
+    return this.line(level, `${title}:\t${values.join('\n\t') || '<none>'}`);
   }
 
   /** The text of the description, with tabs between the columns. They are not aligned yet. */
@@ -64,7 +70,7 @@ export function writeAnnotations(
   });
 }
 
-function shorten(text: string, max: number): string {
+export function shorten(text: string, max = maxAnnotationLength): string {
   return text.length > max ? `${text.slice(0, max)}...` : text;
 }
 
@@ -89,6 +95,17 @@ export function formatLocalTime(timestamp: string | undefined | null): string {
   const date = `${two(t.getDate())} ${months[t.getMonth()]} ${t.getFullYear()}`;
   return `${days[t.getDay()]}, ${date} ${two(t.getHours())}:${two(t.getMinutes())}:${two(t.getSeconds())} ${zone}`;
 }
+
+/** Adds the conditions of a namespace or ServiceCIDR. */
+export function writeTimedConditions(writer: DescriptionWriter, conditions: readonly TimedCondition[] = []): void {
+  if (conditions.length === 0) return;
+  writer.add('Conditions:\n  Type\tStatus\tLastTransitionTime\tReason\tMessage\n');
+  writer.line(1, '----\t------\t------------------\t------\t-------');
+  for (const { type, status, lastTransitionTime, reason = '', message = '' } of conditions)
+    writer.line(1, [type, status, formatLocalTime(lastTransitionTime), reason, message].join('\t'));
+}
+
+type TimedCondition = NonNullable<NonNullable<Namespace['status']>['conditions']>[number];
 
 export function writeControlledBy(writer: DescriptionWriter, object: Pick<Unstructured, 'metadata'>): void {
   const owner = object.metadata.ownerReferences?.find((o) => o.controller);

@@ -15,10 +15,7 @@ export function writeEvents(writer: DescriptionWriter, events: readonly Event[],
   )) {
     const from = event.source?.component || event.reportingComponent || '';
     const { fieldPath } = event.involvedObject;
-    const message = `${fieldPath ? `${fieldPath}: ` : ''}${(event.message ?? '').trim()}`.replaceAll(
-      '\n',
-      '\n\t\t\t\t',
-    );
+    const message = `${fieldPath ? `${fieldPath}: ` : ''}${(event.message ?? '').trim()}`;
     writer.line(1, `${event.type ?? ''}\t${event.reason ?? ''}\t${formatEventAge(event, now)}\t${from}\t${message}`);
   }
 }

@@ -41,7 +41,9 @@ export function describeJob(writer: DescriptionWriter, object: Unstructured): vo
   const readiness = ready === undefined ? '' : ` (${ready} Ready)`;
   writer.line(0, `Pods Statuses:\t${active} Active${readiness} / ${succeeded} Succeeded / ${failed} Failed`);
   if (spec.completionMode === 'Indexed') {
-    writer.line(0, `Completed Indexes:\t${status?.completedIndexes || '<none>'}`);
+    // A long list ends at the first comma after 50 characters.
+    const indexes = status?.completedIndexes?.replace(/^(.{50}[^,]*,).*/, '$1...');
+    writer.line(0, `Completed Indexes:\t${indexes || '<none>'}`);
   }
   writePodTemplate(writer, spec.template);
 }

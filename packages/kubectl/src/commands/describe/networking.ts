@@ -1,10 +1,12 @@
-import type { Endpoints, EndpointSlice, Ingress, Service } from '@wherry/api';
+import type { Endpoints, EndpointSlice, Ingress, IPAddress, Service, ServiceCIDR } from '@wherry/api';
+import { joinHostPort } from '@wherry/basics';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import {
   writeAnnotations,
   formatSelector,
   writeLabels,
   writeMetadata,
+  writeTimedConditions,
   type DescriptionWriter,
 } from './description-writer.ts';
 
@@ -25,13 +27,16 @@ export function describeService(
   if (spec.externalIPs?.length) writer.line(0, `External IPs:\t${spec.externalIPs.join(',')}`);
   if (spec.loadBalancerIP) writer.line(0, `Desired LoadBalancer IP:\t${spec.loadBalancerIP}`);
   if (spec.externalName) writer.line(0, `External Name:\t${spec.externalName}`);
-  const ingress = (service.status?.loadBalancer?.ingress ?? []).map((i) => i.ip ?? i.hostname ?? '');
+  const ingress = (service.status?.loadBalancer?.ingress ?? []).map(({ ip, ipMode, hostname }) =>
+    ipMode ? `${ip} (${ipMode})` : ip || hostname,
+  );
   if (ingress.length > 0) writer.line(0, `LoadBalancer Ingress:\t${ingress.join(', ')}`);
   for (const port of spec.ports ?? []) {
     const name = port.name || '<unset>';
     const protocol = port.protocol ?? 'TCP';
     writer.line(0, `Port:\t${name}\t${port.port}/${protocol}`);
     writer.line(0, `TargetPort:\t${port.targetPort ?? ''}/${protocol}`);
+    if (port.appProtocol) writer.line(0, `AppProtocol:\t${port.appProtocol}`);
     if (port.nodePort) writer.line(0, `NodePort:\t${name}\t${port.nodePort}/${protocol}`);
     writer.line(0, `Endpoints:\t${formatEndpoints(slices, port.name ?? '')}`);
   }
@@ -42,6 +47,26 @@ export function describeService(
   if (spec.loadBalancerSourceRanges?.length) {
     writer.line(0, `LoadBalancer Source Ranges:\t${spec.loadBalancerSourceRanges.join(',')}`);
   }
+  if (spec.trafficDistribution) writer.line(0, `Traffic Distribution:\t${spec.trafficDistribution}`);
+}
+
+export function describeServiceCidr(writer: DescriptionWriter, object: Unstructured): void {
+  const { spec, status } = object as unknown as ServiceCIDR;
+  writeMetadata(writer, object);
+  writer.line(0, `CIDRs:\t${spec?.cidrs?.join(', ') ?? ''}`);
+  if (status?.conditions?.length) writer.line(0, 'Status:');
+  writeTimedConditions(writer, status?.conditions);
+}
+
+export function describeIpAddress(writer: DescriptionWriter, object: Unstructured): void {
+  const parent = (object as unknown as IPAddress).spec?.parentRef;
+  writeMetadata(writer, object);
+  if (!parent) return;
+  writer.line(0, 'Parent Reference:');
+  writer.line(1, `Group:\t${parent.group ?? ''}`);
+  writer.line(1, `Resource:\t${parent.resource}`);
+  writer.line(1, `Namespace:\t${parent.namespace ?? ''}`);
+  writer.line(1, `Name:\t${parent.name}`);
 }
 
 const maxEndpointsShown = 3;
@@ -51,20 +76,15 @@ export function formatEndpoints(slices: readonly EndpointSlice[], portName: stri
   if (slices.length === 0) return '<none>';
   const all: string[] = [];
   for (const slice of slices) {
-    for (const port of slice.ports ?? []) {
-      if ((port.name ?? '') !== portName) continue;
-      for (const endpoint of slice.endpoints ?? []) {
-        if (endpoint.conditions?.ready === false) continue;
-        for (const address of endpoint.addresses) all.push(joinAddresses(address, port.port ?? 0));
-      }
+    const port = slice.ports?.find(({ name = '' }) => name === portName);
+    if (slice.ports?.length && !port) continue;
+    for (const { conditions, addresses } of slice.endpoints ?? []) {
+      const [address = ''] = addresses;
+      if (conditions?.ready !== false) all.push(port ? joinHostPort(address, port.port ?? 0) : address);
     }
   }
   const shown = all.slice(0, maxEndpointsShown).join(',');
   return all.length > maxEndpointsShown ? `${shown} + ${all.length - maxEndpointsShown} more...` : shown;
-}
-
-function joinAddresses(address: string, port: number): string {
-  return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
 }
 
 export function describeEndpoints(writer: DescriptionWriter, object: Unstructured): void {
@@ -96,10 +116,10 @@ export function describeEndpointSlice(writer: DescriptionWriter, object: Unstruc
       writer.line(1, `${port.name || '<unset>'}\t${port.port ?? '<unset>'}\t${port.protocol ?? 'TCP'}`);
     }
   } else {
-    writer.line(0, 'Ports:\t<unset>');
+    writer.line(0, 'Ports: <unset>');
   }
   if (!slice.endpoints?.length) {
-    writer.line(0, 'Endpoints:\t<none>');
+    writer.line(0, 'Endpoints: <none>');
     return;
   }
   writer.line(0, 'Endpoints:');
@@ -129,20 +149,21 @@ export function describeIngress(
   writeLabels(writer, 'Labels', metadata.labels);
   writer.line(0, `Namespace:\t${metadata.namespace ?? ''}`);
   const addresses = (status?.loadBalancer?.ingress ?? []).map(({ ip, hostname }) => ip || (hostname ?? ''));
-  writer.line(0, `Address:\t${addresses.join(',')}`);
+  writer.line(0, `Address:\t${[...new Set(addresses)].sort().join(',')}`);
   writer.line(0, `Ingress Class:\t${spec?.ingressClassName ?? '<none>'}`);
   const described = (backend: Backend): string => describeBackend(backend, services, slices);
   writer.line(0, `Default backend:\t${spec?.defaultBackend ? described(spec.defaultBackend) : '<default>'}`);
   if (spec?.tls?.length) {
     writer.line(0, 'TLS:');
     for (const { hosts = [], secretName } of spec.tls) {
-      writer.line(1, `${secretName ?? 'SNI routes'} terminates ${hosts.join(',')}`);
+      const action = secretName ? `${secretName} terminates` : 'SNI routes';
+      writer.line(1, `${action} ${hosts.join(',')}`);
     }
   }
   writer.line(0, 'Rules:');
   writer.line(1, 'Host\tPath\tBackends');
   writer.line(1, '----\t----\t--------');
-  const rules = spec?.rules ?? [];
+  const rules = (spec?.rules ?? []).filter(({ http }) => http);
   for (const { host, http } of rules) {
     writer.line(1, `${host || '*'}\t`);
     for (const { path = '', backend } of http?.paths ?? []) writer.line(1, `  \t${path} \t${described(backend)}`);

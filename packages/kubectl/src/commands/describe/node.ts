@@ -14,8 +14,8 @@ import { writeAnnotations, writeLabels, formatLocalTime, type DescriptionWriter 
 export function describeNode(
   writer: DescriptionWriter,
   object: Unstructured,
-  lease: Lease | undefined,
-  pods: readonly Pod[],
+  lease: Lease | Error,
+  pods: readonly Pod[] | undefined,
   now: Date,
 ): void {
   const node = object as unknown as Node;
@@ -38,6 +38,10 @@ export function describeNode(
   if (spec?.podCIDR) writer.line(0, `PodCIDR:\t${spec.podCIDR}`);
   if (spec?.podCIDRs?.length) writer.line(0, `PodCIDRs:\t${spec.podCIDRs.join(',')}`);
   if (spec?.providerID) writer.line(0, `ProviderID:\t${spec.providerID}`);
+  if (pods === undefined) {
+    writer.line(0, 'Pods:\tnot authorized');
+    return;
+  }
   writePods(
     writer,
     node,
@@ -64,9 +68,13 @@ function writeTaints(
   sorted.forEach((t, i) => writer.add(`${i === 0 ? '' : '\t'}${t.key}${t.value ? `=${t.value}` : ''}:${t.effect}\n`));
 }
 
-function writeLease(writer: DescriptionWriter, lease: Lease | undefined): void {
+function writeLease(writer: DescriptionWriter, lease: Lease | Error): void {
+  if (lease instanceof Error) {
+    writer.line(0, `Lease:\tFailed to get lease: ${lease.message}`);
+    return;
+  }
   writer.line(0, 'Lease:');
-  const spec = lease?.spec;
+  const { spec } = lease;
   writer.line(1, `HolderIdentity:\t${spec?.holderIdentity ?? '<unset>'}`);
   writer.line(1, `AcquireTime:\t${spec?.acquireTime ? formatLocalTime(spec.acquireTime) : '<unset>'}`);
   writer.line(1, `RenewTime:\t${spec?.renewTime ? formatLocalTime(spec.renewTime) : '<unset>'}`);
@@ -106,7 +114,6 @@ function writeSystemInfo(writer: DescriptionWriter, node: Node): void {
   writer.line(1, `Architecture:\t${info?.architecture ?? ''}`);
   writer.line(1, `Container Runtime Version:\t${info?.containerRuntimeVersion ?? ''}`);
   writer.line(1, `Kubelet Version:\t${info?.kubeletVersion ?? ''}`);
-  if (info?.kubeProxyVersion) writer.line(1, `Kube-Proxy Version:\t${info.kubeProxyVersion}`);
 }
 
 type Amounts = Record<string, Quantity>;
@@ -114,7 +121,7 @@ type ResourceField = 'requests' | 'limits';
 
 /**
  * Returns the requests or limits of a pod: the sum over all containers, or the amount of the largest init container if
- * that is higher.
+ * that is higher. An amount for the pod as a whole replaces both.
  */
 function podAmounts(pod: Pod, resourceField: ResourceField): Amounts {
   const sum: Amounts = {};
@@ -138,7 +145,9 @@ function podAmounts(pod: Pod, resourceField: ResourceField): Amounts {
   for (const [name, amount] of Object.entries(peak)) {
     if (!sum[name] || compareQuantities(amount, sum[name]) > 0) sum[name] = amount;
   }
-  if (resourceField === 'requests') addAll(sum, pod.spec.overhead);
+  for (const [name, text] of Object.entries(pod.spec.resources?.[resourceField] ?? {})) sum[name] = parseQuantity(text);
+  for (const [name, text] of Object.entries(pod.spec.overhead ?? {}))
+    if (resourceField === 'requests' || sum[name]) addAll(sum, { [name]: text });
   return sum;
 }
 
@@ -188,5 +197,11 @@ function writePods(writer: DescriptionWriter, node: Node, pods: readonly Pod[], 
       1,
       `${name}\t${amountWithShare(totals.requests[name], allocatable[name])}\t${amountWithShare(totals.limits[name], allocatable[name])}`,
     );
+  }
+  const shown = new Set([...standardResources, ...huge, 'pods']);
+  for (const name of Object.keys(allocatable).toSorted()) {
+    if (shown.has(name)) continue;
+    const cells = [totals.requests[name], totals.limits[name]].map((amount) => (amount ? formatQuantity(amount) : '0'));
+    writer.line(1, [name, ...cells].join('\t'));
   }
 }

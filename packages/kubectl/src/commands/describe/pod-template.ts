@@ -1,6 +1,6 @@
-import type { PodTemplateSpec, Toleration } from '@wherry/api';
+import type { PodSpec, PodTemplateSpec, Toleration } from '@wherry/api';
 import { writeContainers } from './containers.ts';
-import { writeAnnotations, writeLabels, DescriptionWriter } from './description-writer.ts';
+import { formatLabelSelector, writeAnnotations, writeLabels, DescriptionWriter } from './description-writer.ts';
 import { writeVolumes } from './volumes.ts';
 
 export function writePodTemplate(writer: DescriptionWriter, template: PodTemplateSpec | undefined): void {
@@ -19,6 +19,7 @@ export function writePodTemplate(writer: DescriptionWriter, template: PodTemplat
   if (spec.initContainers?.length) writeContainers(writer, 'Init Containers', spec.initContainers, { space: '  ' });
   writeContainers(writer, 'Containers', spec.containers, { space: '  ' });
   writeVolumes(writer, spec.volumes, '  ');
+  writeSpreadConstraints(writer, 1, spec);
   if (spec.priorityClassName) writer.line(0, `  Priority Class Name:\t${spec.priorityClassName}`);
   writeLabels(writer, '  Node-Selectors', spec.nodeSelector);
   writeTolerations(writer, '  Tolerations', spec.tolerations);
@@ -47,4 +48,13 @@ export function writeTolerations(
       t.tolerationSeconds === undefined || t.tolerationSeconds === null ? '' : ` for ${t.tolerationSeconds}s`;
     writer.add(`${i === 0 ? '' : '\t'}${t.key ?? ''}${value}${effect}${exists}${seconds}\n`);
   });
+}
+
+export function writeSpreadConstraints(writer: DescriptionWriter, level: number, spec: PodSpec): void {
+  const sorted = (spec.topologySpreadConstraints ?? []).toSorted((a, b) => (a.topologyKey < b.topologyKey ? -1 : 1));
+  const lines = sorted.map(({ topologyKey, whenUnsatisfiable, maxSkew, labelSelector }) => {
+    const selector = labelSelector ? ` for selector ${formatLabelSelector(labelSelector)}` : '';
+    return `${topologyKey}:${whenUnsatisfiable} when max skew ${maxSkew} is exceeded${selector}`;
+  });
+  if (lines.length > 0) writer.list(level, 'Topology Spread Constraints', lines);
 }

@@ -1,7 +1,7 @@
 import type { Pod } from '@wherry/api';
 import { humanDuration } from '@wherry/basics';
 import { fieldAt, type Unstructured } from '../../resources/unstructured.ts';
-import { writeContainers } from './containers.ts';
+import { writeContainers, writeResources } from './containers.ts';
 import {
   writeAnnotations,
   writeControlledBy,
@@ -9,7 +9,7 @@ import {
   formatLocalTime,
   type DescriptionWriter,
 } from './description-writer.ts';
-import { writeTolerations } from './pod-template.ts';
+import { writeSpreadConstraints, writeTolerations } from './pod-template.ts';
 import { writeVolumes } from './volumes.ts';
 
 export function describePod(writer: DescriptionWriter, object: Unstructured, now: Date): void {
@@ -30,17 +30,26 @@ export function describePod(writer: DescriptionWriter, object: Unstructured, now
   writeAddresses(writer, pod);
   writeControlledBy(writer, object);
   if (status.nominatedNodeName) writer.line(0, `NominatedNodeName:\t${status.nominatedNodeName}`);
+  if (spec.resources) {
+    writer.line(0, 'Resources:');
+    writeResources(writer, 1, spec.resources);
+  }
   const fieldValue = (path: string): string => metadataValue(object, path);
   if (spec.initContainers?.length) {
     const statuses = status.initContainerStatuses;
     writeContainers(writer, 'Init Containers', spec.initContainers, { space: '', statuses, fieldValue });
   }
   writeContainers(writer, 'Containers', spec.containers, { space: '', statuses: status.containerStatuses, fieldValue });
+  if (spec.ephemeralContainers?.length) {
+    const statuses = status.ephemeralContainerStatuses;
+    writeContainers(writer, 'Ephemeral Containers', spec.ephemeralContainers, { space: '', statuses, fieldValue });
+  }
   writeConditions(writer, pod);
   writeVolumes(writer, spec.volumes, '');
   if (status.qosClass) writer.line(0, `QoS Class:\t${status.qosClass}`);
   writeLabels(writer, 'Node-Selectors', spec.nodeSelector);
   writeTolerations(writer, 'Tolerations', spec.tolerations);
+  writeSpreadConstraints(writer, 0, spec);
 }
 
 function writePhase(writer: DescriptionWriter, pod: Pod, now: Date): void {
@@ -56,6 +65,7 @@ function writePhase(writer: DescriptionWriter, pod: Pod, now: Date): void {
   if (message) writer.line(0, `Message:\t${message}`);
   const seccomp = pod.spec.securityContext?.seccompProfile;
   if (seccomp) writer.line(0, `SeccompProfile:\t${seccomp.type}`);
+  if (seccomp?.type === 'Localhost') writer.line(0, `LocalhostProfile:\t${seccomp.localhostProfile}`);
 }
 
 function writeAddresses(writer: DescriptionWriter, pod: Pod): void {

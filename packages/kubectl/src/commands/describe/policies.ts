@@ -93,8 +93,9 @@ function writeRules(
   }
   rules.forEach(({ ports, peers }, i) => {
     if (!ports?.length) writer.line(2, 'To Port: <any> (traffic allowed to all ports)');
-    for (const { port, endPort, protocol } of ports ?? []) {
-      writer.line(2, `To Port: ${port ?? '<any>'}${endPort === undefined ? '' : `-${endPort}`}/${protocol ?? 'TCP'}`);
+    for (const { port, endPort, protocol = 'TCP' } of ports ?? []) {
+      if (endPort === undefined) writer.line(2, `To Port: ${port ?? '<nil>'}/${protocol}`);
+      else writer.line(2, `To Port Range: ${port}-${endPort}/${protocol}`);
     }
     const end = direction === 'From' ? 'source' : 'destination';
     if (!peers?.length) writer.line(2, `${direction}: <any> (traffic not restricted by ${end})`);

@@ -1,4 +1,5 @@
 import type { LimitRange, LimitRangeItem, ResourceQuota } from '@wherry/api';
+import { formatQuantity, parseQuantity } from '@wherry/apimachinery';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import type { DescriptionWriter } from './description-writer.ts';
 
@@ -23,7 +24,7 @@ export function describeResourceQuota(writer: DescriptionWriter, object: Unstruc
   const quota = object as unknown as ResourceQuota;
   writeScopes(writer, quota, 0, ' ');
   writer.line(0, 'Resource\tUsed\tHard').line(0, '--------\t----\t----');
-  writeUsage(writer, quota, 0);
+  writeUsage(writer, quota, 0, inUnitsOf);
 }
 
 export function describeLimitRange(writer: DescriptionWriter, object: Unstructured): void {
@@ -43,7 +44,7 @@ export function writeNamespaceQuotas(
     writer.line(1, `Name:\t${quota.metadata.name}`);
     writeScopes(writer, quota, 1, '');
     writer.line(1, 'Resource\tUsed\tHard').line(1, '--------\t---\t---');
-    writeUsage(writer, quota, 1);
+    writeUsage(writer, quota, 1, (used) => used);
   }
   if (limits.length === 0) {
     writer.add('\nNo LimitRange resource.\n');
@@ -61,9 +62,18 @@ function writeScopes(writer: DescriptionWriter, { spec }: ResourceQuota, level: 
 }
 
 /** Adds a line with usage and limit for each resource. The status is empty until the quota controller has run. */
-function writeUsage(writer: DescriptionWriter, { status }: ResourceQuota, level: number): void {
+function writeUsage(
+  writer: DescriptionWriter,
+  { status }: ResourceQuota,
+  level: number,
+  formatUsed: typeof inUnitsOf,
+): void {
   for (const [name, hard] of Object.entries(status?.hard ?? {}).toSorted(([a], [b]) => (a < b ? -1 : 1)))
-    writer.line(level, `${name}\t${status?.used?.[name] ?? '0'}\t${hard}`);
+    writer.line(level, `${name}\t${formatUsed(status?.used?.[name] ?? '0', hard)}\t${hard}`);
+}
+
+function inUnitsOf(used: string, hard: string): string {
+  return formatQuantity({ ...parseQuantity(used), format: parseQuantity(hard).format });
 }
 
 function writeLimits(writer: DescriptionWriter, { spec }: LimitRange, indent: string): void {

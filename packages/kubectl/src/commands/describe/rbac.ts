@@ -1,14 +1,14 @@
 import type { RoleBinding } from '@wherry/api';
 import type { Unstructured } from '../../resources/unstructured.ts';
+import {
+  formatGoList,
+  formatRuleResource,
+  mergeRules,
+  type PolicyRule,
+  sortRules,
+  splitRule,
+} from '../auth/policy-rules.ts';
 import { writeAnnotations, writeLabels, type DescriptionWriter } from './description-writer.ts';
-
-interface PolicyRule {
-  readonly apiGroups?: readonly string[];
-  readonly nonResourceURLs?: readonly string[];
-  readonly resourceNames?: readonly string[];
-  readonly resources?: readonly string[];
-  readonly verbs: readonly string[];
-}
 
 /** Describes a Role or ClusterRole. Rules for the same resource are merged. */
 export function describeRole(writer: DescriptionWriter, object: Unstructured): void {
@@ -16,31 +16,11 @@ export function describeRole(writer: DescriptionWriter, object: Unstructured): v
   writer.line(0, 'PolicyRule:');
   writer.line(1, 'Resources\tNon-Resource URLs\tResource Names\tVerbs');
   writer.line(1, '---------\t-----------------\t--------------\t-----');
-  const lines = new Map<string, Set<string>>();
-  for (const rule of (object['rules'] ?? []) as PolicyRule[]) {
-    for (const { resource, urls, names } of splitByResource(rule)) {
-      const key = `${resource}\t[${urls.join(' ')}]\t[${names.join(' ')}]`;
-      lines.set(key, new Set([...(lines.get(key) ?? []), ...rule.verbs]));
-    }
+  const rules = (object['rules'] ?? []) as PolicyRule[];
+  for (const rule of sortRules(mergeRules(rules.flatMap(splitRule)))) {
+    const lists = [rule.nonResourceURLs, rule.resourceNames, rule.verbs].map(formatGoList);
+    writer.line(1, [formatRuleResource(rule), ...lists].join('\t'));
   }
-  const sorted = [...lines].toSorted(([a], [b]) => (a < b ? -1 : 1));
-  for (const [key, verbs] of sorted) writer.line(1, `${key}\t[${[...verbs].join(' ')}]`);
-}
-
-function splitByResource(rule: PolicyRule): { resource: string; urls: readonly string[]; names: readonly string[] }[] {
-  if (rule.nonResourceURLs?.length)
-    return rule.nonResourceURLs.map((url) => ({ resource: '', urls: [url], names: [] }));
-  const names = rule.resourceNames?.length ? rule.resourceNames.map((name) => [name]) : [[]];
-  return (rule.apiGroups ?? []).flatMap((group) =>
-    (rule.resources ?? []).flatMap((resource) =>
-      names.map((only) => ({ resource: group ? withGroup(resource, group) : resource, urls: [], names: only })),
-    ),
-  );
-}
-
-function withGroup(resource: string, group: string): string {
-  const [plural = '', ...subresource] = resource.split('/');
-  return [`${plural}.${group}`, ...subresource].join('/');
 }
 
 export function describeRoleBinding(writer: DescriptionWriter, object: Unstructured): void {

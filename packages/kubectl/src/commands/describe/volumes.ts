@@ -1,5 +1,6 @@
-import type { Volume } from '@wherry/api';
-import type { DescriptionWriter } from './description-writer.ts';
+import type { PersistentVolume, Volume } from '@wherry/api';
+import { writeClaimTemplate } from './claims.ts';
+import { shorten, type DescriptionWriter } from './description-writer.ts';
 
 export function writeVolumes(writer: DescriptionWriter, volumes: readonly Volume[] | undefined, space: string): void {
   if (!volumes?.length) {
@@ -15,14 +16,11 @@ export function writeVolumes(writer: DescriptionWriter, volumes: readonly Volume
 
 function writeVolumeSource(writer: DescriptionWriter, volume: Volume): void {
   const type = (text: string): DescriptionWriter => writer.line(2, `Type:\t${text}`);
-  if (volume.hostPath) {
-    type('HostPath (bare host directory volume)');
-    writer.line(2, `Path:\t${volume.hostPath.path}`);
-    writer.line(2, `HostPathType:\t${volume.hostPath.type ?? '<none>'}`);
-  } else if (volume.emptyDir) {
+  if (volume.emptyDir) {
     type("EmptyDir (a temporary directory that shares a pod's lifetime)");
     writer.line(2, `Medium:\t${volume.emptyDir.medium ?? ''}`);
-    writer.line(2, `SizeLimit:\t${volume.emptyDir.sizeLimit ?? '<unset>'}`);
+    const { sizeLimit = '0' } = volume.emptyDir;
+    writer.line(2, `SizeLimit:\t${sizeLimit === '0' ? '<unset>' : sizeLimit}`);
   } else if (volume.configMap) {
     type('ConfigMap (a volume populated by a ConfigMap)');
     writer.line(2, `Name:\t${volume.configMap.name}`);
@@ -56,7 +54,42 @@ function writeVolumeSource(writer: DescriptionWriter, volume: Volume): void {
     type('PersistentVolumeClaim (a reference to a PersistentVolumeClaim in the same namespace)');
     writer.line(2, `ClaimName:\t${volume.persistentVolumeClaim.claimName}`);
     writer.line(2, `ReadOnly:\t${volume.persistentVolumeClaim.readOnly ?? false}`);
+  } else if (volume.ephemeral?.volumeClaimTemplate) {
+    type('EphemeralVolume (an inline specification for a volume that gets created and deleted with the pod)');
+    const { metadata, spec } = volume.ephemeral.volumeClaimTemplate;
+    writeClaimTemplate(writer, { metadata: { ...metadata, name: '' }, spec });
+  } else if (volume.image) {
+    type('Image (a container image or OCI artifact)');
+    writer.line(2, `Reference:\t${volume.image.reference ?? ''}`);
+    writer.line(2, `PullPolicy:\t${volume.image.pullPolicy ?? ''}`);
   } else {
-    type('<unknown>');
+    writeSharedSource(writer, volume);
+  }
+}
+
+/** Adds a source that both pods and PersistentVolumes can have. */
+export function writeSharedSource(
+  writer: DescriptionWriter,
+  { hostPath, nfs, csi }: Volume | PersistentVolume['spec'],
+): void {
+  if (hostPath) {
+    writer.line(2, 'Type:\tHostPath (bare host directory volume)');
+    writer.line(2, `Path:\t${hostPath.path}`);
+    writer.line(2, `HostPathType:\t${hostPath.type ?? '<none>'}`);
+  } else if (nfs) {
+    writer.line(2, 'Type:\tNFS (an NFS mount that lasts the lifetime of a pod)');
+    writer.line(2, `Server:\t${nfs.server}`);
+    writer.line(2, `Path:\t${nfs.path}`);
+    writer.line(2, `ReadOnly:\t${nfs.readOnly ?? false}`);
+  } else if (csi) {
+    writer.line(2, 'Type:\tCSI (a Container Storage Interface (CSI) volume source)');
+    writer.line(2, `Driver:\t${csi.driver}`);
+    writer.line(2, `FSType:\t${csi.fsType ?? ''}`);
+    if ('volumeHandle' in csi) writer.line(2, `VolumeHandle:\t${csi.volumeHandle}`);
+    writer.line(2, `ReadOnly:\t${csi.readOnly ?? false}`);
+    const attributes = Object.entries(csi.volumeAttributes ?? {}).map((pair) => `    ${shorten(pair.join('='))}`);
+    writer.list(2, 'VolumeAttributes', attributes.sort());
+  } else {
+    writer.line(2, 'Type:\t<unknown>');
   }
 }

@@ -7,6 +7,7 @@ import type {
   ReplicationController,
   StatefulSet,
 } from '@wherry/api';
+import { storageClassOf } from '@wherry/api/pod-logic';
 import { sortKeys } from '../../json.ts';
 import { podTemplateOfReplicaSet } from '../../resources/pods.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
@@ -130,9 +131,9 @@ function writeVolumeClaims(writer: DescriptionWriter, claims: readonly Persisten
   writer.line(0, 'Volume Claims:');
   for (const { metadata, spec } of claims) {
     writer.line(1, `Name:\t${metadata.name}`);
-    writer.line(1, `StorageClass:\t${spec.storageClassName ?? ''}`);
+    writer.line(1, `StorageClass:\t${storageClassOf({ metadata, spec })}`);
     writeLabels(writer, '  Labels', metadata.labels);
-    writeAnnotations(writer, '  Annotations', metadata.annotations);
+    writeLabels(writer, '  Annotations', metadata.annotations);
     writer.line(1, `Capacity:\t${spec.resources?.requests?.['storage'] ?? '<default>'}`);
     writer.line(1, `Access Modes:\t[${(spec.accessModes ?? []).join(' ')}]`);
   }

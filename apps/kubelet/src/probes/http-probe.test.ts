@@ -106,7 +106,7 @@ test.each(['/broken', '/cut'])('a hook succeeds with any response: %s', async (p
 });
 
 test('an HTTPS hook falls back to HTTP, without its credentials', async () => {
-  const httpGet = { scheme: 'HTTPS', port, httpHeaders: [{ name: 'authorization', value: 'secret' }] } as const;
+  const httpGet = { scheme: 'HTTPS', port, httpHeaders: [{ name: 'authorization', value: 'secret' }] };
   const request = once(server, 'request');
   expect(await runLifecycleHandler(withoutRuntime, { httpGet }, 30_000)).toMatchObject({
     ok: true,

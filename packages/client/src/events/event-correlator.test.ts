@@ -70,7 +70,7 @@ test('events of one tick have different names in their order, also from two comp
   const first = new EventCorrelator();
   const names = [first, first, new EventCorrelator(), first].map((correlator, index) => {
     const write = correlator.correlate(reported(`m${index}`), start);
-    return write.action === 'create' && write.event.metadata.name;
+    return write.action === 'create' ? write.event.metadata.name : '';
   });
   expect([...new Set(names)].sort()).toEqual(names);
 });

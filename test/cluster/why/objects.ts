@@ -73,10 +73,7 @@ export function claim(name: string, spec: object = {}): Manifest {
 }
 
 export function withClaim(claimName: string): PodParts {
-  return {
-    pod: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] },
-    container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
-  };
+  return { pod: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] } };
 }
 
 export function withVolume(source: object): PodParts {

@@ -23,8 +23,9 @@ const disk = (name: string, spec: object = {}, modes: object = {}) => [
   volume(name, { hostPath: undefined, csi: { driver, volumeHandle: name }, ...spec, ...modes }),
   claim(name, { storageClassName: '', volumeName: name, ...modes }),
 ];
+const mountsClaim = { ...withClaim('data'), container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] } };
 const user = (name: string, node: string) =>
-  pod(name, { ...withClaim('data'), pod: { ...withClaim('data').pod, ...onNode(node) } });
+  pod(name, { ...mountsClaim, pod: { ...mountsClaim.pod, ...onNode(node) } });
 const registered = (more: object = {}) =>
   storage('CSINode', 'node-0', { spec: { drivers: [{ name: driver, nodeID: 'a', ...more }] } });
 const attachable = [
@@ -35,7 +36,7 @@ const attaches = reports('volumeattachments', { attached: true, attachError: nul
 const inUse = reports('node/node-0', { volumesInUse: [`kubernetes.io/csi/${driver}^data`] });
 const isDetached = inShell('! kubectl get volumeattachments | grep node-0');
 const otherClaim = (...steps: Step[]): Case => ({
-  steps: [...steps, claim('spare'), web(withClaim('data'))],
+  steps: [...steps, claim('spare'), web(mountsClaim)],
   edit: 's/claimName: data/claimName: spare/',
 });
 const thenRepairs =
@@ -82,15 +83,15 @@ export const hostFaults: Record<string, Case> = {
   MissingDriver: stalled([...disk('data'), user('web', 'node-1'), warning('FailedMount', `driver name ${driver} not found in the list of registered CSI drivers`)]),
   NoAttacher: stalled([...attachable, user('web', 'node-1')], { after: [attaches] }),
   FailedAttachVolume: stalled([...attachable, user('web', 'node-1'), reports('volumeattachments', { attachError: { message: 'no such disk' } })], { after: [attaches] }),
-  MultiAttach: stalled([...attachable, claim('spare'), user('first', 'node-0'), attaches, web({ ...withClaim('data'), pod: { ...withClaim('data').pod, ...onNode('node-1') } })], { edit: 's/claimName: data/claimName: spare/' }),
-  'MultiAttach between replicas': stalled([...attachable, 'cordon node-1', web(withClaim('data')), passes('5s'), attaches, 'uncordon node-1', 'cordon node-0', 'scale deployment/web --replicas=2', passes('5s'), 'uncordon node-0'], { edit: 's/^  replicas: 2/  replicas: 1/; /^    rollingUpdate:/,+2d; s/type: RollingUpdate/type: Recreate/' }),
+  MultiAttach: stalled([...attachable, claim('spare'), user('first', 'node-0'), attaches, web({ ...mountsClaim, pod: { ...mountsClaim.pod, ...onNode('node-1') } })], { edit: 's/claimName: data/claimName: spare/' }),
+  'MultiAttach between replicas': stalled([...attachable, 'cordon node-1', web(mountsClaim), passes('5s'), attaches, 'uncordon node-1', 'cordon node-0', 'scale deployment/web --replicas=2', passes('5s'), 'uncordon node-0'], { edit: 's/^  replicas: 2/  replicas: 1/; /^    rollingUpdate:/,+2d; s/type: RollingUpdate/type: Recreate/' }),
   'MultiAttach without another pod': stalled([...attachable, user('first', 'node-0'), attaches, inUse, 'delete pod first --force', user('web', 'node-1')], { words: { NODE: 'node-0' }, after: [passes('20s'), isDetached, attaches] }),
   'MissingDriver on all nodes': otherClaim(storage('CSIDriver', driver, { spec: { preventPodSchedulingIfMissing: true } }), ...disk('data')),
   VolumeLimit: otherClaim('delete node node-1', registered({ allocatable: { count: 1 } }), ...disk('logs'), ...disk('data'), pod('first', withClaim('logs'))),
   NoStorageCapacity: otherClaim(storage('CSIDriver', driver, { spec: { storageCapacity: true } }), csiClass({ volumeBindingMode: 'WaitForFirstConsumer' }), claim('data', { storageClassName: 'csi' })),
   VolumeNode: otherClaim(...disk('data', { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'rack', operator: 'Exists' }] }] } } })),
   'ClaimInUse with ReadWriteOncePod': otherClaim(...disk('data', {}, { accessModes: ['ReadWriteOncePod'] }), user('first', 'node-0')),
-  NoProvisioner: { steps: [csiClass(), claim('data', { storageClassName: 'csi' }), web(withClaim('data'))], edit: 's/Name: csi/Name: local-path/' },
-  ProvisioningFailed: { steps: [claim('data', { volumeMode: 'Block' }), 'annotate pvc data volume.kubernetes.io/selected-node=node-0'], edit: 's/Block/Filesystem/', after: [web(withClaim('data'))] },
+  NoProvisioner: { steps: [csiClass(), claim('data', { storageClassName: 'csi' }), web(mountsClaim)], edit: 's/Name: csi/Name: local-path/' },
+  ProvisioningFailed: { steps: [claim('data', { volumeMode: 'Block' }), 'annotate pvc data volume.kubernetes.io/selected-node=node-0'], edit: 's/Block/Filesystem/', after: [web(mountsClaim)] },
   VolumeLost: { steps: [...disk('data'), 'delete pv data --wait=false', 'patch pv data -p {"metadata":{"finalizers":null}}'], after: disk('data') },
 };

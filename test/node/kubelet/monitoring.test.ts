@@ -58,7 +58,7 @@ test('the kubelet lists its running pods and the log files of the node', async (
 });
 
 test('monitoring tools read containers, probes, the configuration and the summary', async () => {
-  const readinessProbe = { exec: { command: ['true'] }, periodSeconds: 1 };
+  const readinessProbe = { exec: { command: ['sh', '-c', ':'] }, periodSeconds: 1 };
   const volumeMounts = [{ name: 'cache', mountPath: '/cache' }];
   await node.create('measured', {
     containers: [{ name: 'app', image: node.image, command: ['sleep', '1000'], readinessProbe, volumeMounts }],

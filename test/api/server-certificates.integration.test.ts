@@ -25,6 +25,12 @@ const ca = 'basicConstraints=critical,CA:TRUE';
 const named = `subjectAltName=DNS:${host}`;
 const noKeyIds = 'subjectKeyIdentifier=none authorityKeyIdentifier=none';
 const needsPolicy = `${ca} certificatePolicies=1.2.3 policyConstraints=critical,requireExplicitPolicy:0`;
+const pss = '-sigopt=rsa_padding_mode:pss -sigopt=rsa_pss_saltlen';
+const limited = `${ca} nameConstraints=excluded;DNS:no.svc`;
+const many = (count: number, prefix: string) => Array.from({ length: count }, (_, i) => `,${prefix}a${i}.b`).join('');
+/** Returns the names of the server with one more element, for which openssl has no syntax. */
+const namedWith = (hex: string) =>
+  `subjectAltName=DER:30${(15 + hex.length / 2).toString(16)}820d${Buffer.from(host).toString('hex')}${hex}`;
 const accepted = 'accepted';
 
 /** Each chain begins with the certificate in the bundle. See `create` for the words of a certificate. */
@@ -38,7 +44,7 @@ const chains: [name: string, result: string, ...certificates: string[]][] = [
   ['any extended usage', accepted, ca, `${named} extendedKeyUsage=anyExtendedKeyUsage`],
   ["Netscape's type for clients", accepted, ca, `${named} nsCertType=client`],
   ['RSA keys with 1,024 bits', accepted, `${ca} rsa:1024`, `${named} rsa:1024`],
-  ['RSA-PSS', accepted, `${ca} rsa:2048`, `${named} -sigopt=rsa_padding_mode:pss -sigopt=rsa_pss_saltlen:digest`],
+  ['RSA-PSS', accepted, `${ca} rsa:2048`, `${named} ${pss}:digest`],
   ['Ed25519', accepted, `${ca} ed25519`, `${named} ed25519`],
   ['SHA-1 on the root', accepted, `${ca} -sha1`, named],
   ['a wildcard in upper case', accepted, ca, 'subjectAltName=DNS:*.SHOP.svc'],
@@ -71,10 +77,45 @@ const chains: [name: string, result: string, ...certificates: string[]][] = [
   ['an excluded URI', 'is excluded', `${ca} nameConstraints=excluded;URI:.test`, `${named},URI:spiffe://a.test/b`],
 ];
 
-test.for(chains)('%s: %s', async ([, result, ...words]) => {
+/** The table above shows that all clients share one verification, so these chains are only given to one, and to kubectl. */
+// biome-ignore format: one row for each chain
+const oddChains: typeof chains = [
+  ['many constraints and names', accepted, `${ca} nameConstraints=permitted;DNS:svc${many(2000, 'permitted;DNS:')}`, named + many(2000, 'DNS:')],
+  ['a malformed notice in a policy', accepted, ca, `${named} certificatePolicies=DER:3019301706022a033011300f06082b0601050507020230031e0161`],
+  ['a malformed name of an unknown type', accepted, ca, namedWith('a0031e0161')],
+  ['an empty name under constraints', accepted, limited, namedWith('8200')],
+  ['a last dot without constraints', accepted, ca, `${named},DNS:no.svc.`],
+  ['the parent of excluded subdomains', accepted, `${ca} nameConstraints=excluded;DNS:.${host}`, named],
+  ['a range of IPv6', accepted, `${ca} nameConstraints=permitted;IP:fd00::1/ffff::`, `${named},IP:fd00::5`],
+  ['an excluded name with a last dot', 'cannot parse dnsName', limited, `${named},DNS:no.svc.`],
+  ['an empty label under constraints', 'cannot parse dnsName', limited, `${named},DNS:a..b`],
+  ['a part of a wildcard over an excluded name', 'is excluded', limited, `${named},DNS:*o.svc`],
+  ['a name below nested constraints', 'is excluded', `${limited},excluded;DNS:a.no.svc`, `${named},DNS:b.no.svc`],
+  ['an invalid mailbox under constraints', 'cannot parse rfc822Name', limited, `${named},email:nobody`],
+  ['an excluded mailbox in upper case', 'is excluded', `${ca} nameConstraints=excluded;email:a@b.test`, `${named},email:a@B.test`],
+  ['a URI without a host under constraints', 'cannot be matched', limited, `${named},URI:http:a.test`],
+  ['a constraint with a last dot', 'failed to parse dnsName constraint', ca, `${limited}.`, named],
+  ['a mask with a gap', 'invalid mask', ca, `${ca} nameConstraints=excluded;IP:10.0.0.0/255.0.255.0`, named],
+  ['empty constraints', 'empty name constraints', ca, `${ca} nameConstraints=DER:3000`, named],
+  ['a URI with a last dot', 'cannot parse URI', ca, `${named},URI:spiffe://a.test./b`],
+  ['a name that is not ASCII', 'dNSName is malformed', ca, namedWith('8201e4')],
+  ['an address with five bytes', 'IP address of length 5', ca, namedWith('87050102030405')],
+  ['only critical names of unknown types', 'unhandled critical extension', ca, `${ca} subjectAltName=critical,RID:1.2.3`, named],
+  ['a policy twice', 'invalid certificate policies', ca, `${named} certificatePolicies=DER:300c300406022a03300406022a03`],
+  ['a malformed distribution point', 'invalid CRL distribution point', ca, `${named} crlDistributionPoints=DER:30020500`],
+  ['a negative path length', 'invalid basic constraints', ca, `${named} basicConstraints=DER:30030201ff`],
+  ['RSA-PSS with the longest salt', 'unknown authority', `${ca} rsa:1024`, `${named} ${pss}:max`],
+  ['RSA-PSS with two hash functions', 'unknown authority', `${ca} rsa:1024`, `${named} ${pss}:digest -sigopt=rsa_mgf1_md:sha384`],
+  ['explicit curve parameters', 'invalid ECDSA parameters', ca, `${ca} -pkeyopt=ec_param_enc:explicit`, named],
+  ['a large exponent', 'exponent too large', `${ca} rsa:1024 -pkeyopt=rsa_keygen_pubexp:4294967297`, named],
+];
+
+test.for([...chains, ...oddChains])('%s: %s', async (row) => {
+  const [, result, ...words] = row;
+  const asked = oddChains.includes(row) ? /admission|kubectl/ : undefined;
   const chain: KeyPair[] = [];
   for (const one of words) chain.unshift(create(one, chain[0]));
-  await expectFromAll(result, chain.slice(0, chain.length - 1 || 1), chain.at(-1)!.cert);
+  await expectFromAll(result, chain.slice(0, chain.length - 1 || 1), chain.at(-1)!.cert, asked);
 });
 
 test('an authority with the right subject and another key is unknown, also if the server sends it', async () => {
@@ -148,7 +189,7 @@ if (existsSync(kubectl))
     if (stdout !== '{}') throw new Error(stderr);
   };
 
-async function expectFromAll(result: string, sent: KeyPair[], bundle: string | undefined): Promise<void> {
+async function expectFromAll(result: string, sent: KeyPair[], bundle: string | undefined, asked = /./): Promise<void> {
   let receivedBytes = 0;
   const identity = { key: sent[0]!.key, cert: sent.map(({ cert }) => cert).join(''), ciphers: 'DEFAULT@SECLEVEL=0' };
   const server = createServer(identity, (socket) => {
@@ -157,7 +198,7 @@ async function expectFromAll(result: string, sent: KeyPair[], bundle: string | u
   });
   const port = await listen(server);
   for (const [name, send] of Object.entries(clients))
-    expect.soft(await send(port, bundle).then(() => accepted, String), name).toContain(result);
+    if (asked.test(name)) expect.soft(await send(port, bundle).then(() => accepted, String), name).toContain(result);
   await once(server.close(), 'close');
   expect(receivedBytes > 0).toBe(result === accepted);
 }

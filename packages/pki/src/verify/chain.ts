@@ -1,12 +1,14 @@
-import type { KeyObject } from 'node:crypto';
 import { anyExtendedKeyUsage, id_kp_serverAuth } from '@peculiar/asn1-x509';
-import { constraintProblem, hostProblem } from './names.ts';
+import { keyProblem } from './algorithms.ts';
+import { constraintProblem } from './name-constraints.ts';
+import { hostProblem } from './names.ts';
 import type { ParsedCertificate } from './parse.ts';
 import { hasValidPolicies } from './policies.ts';
 
 type Certificates = readonly ParsedCertificate[];
 
 const maxSignatureChecks = 100;
+const maxRsaBits = 8192;
 const unknownAuthority = 'certificate signed by unknown authority';
 
 /**
@@ -21,6 +23,8 @@ export function chainProblem(
 ): string | undefined {
   const [server, ...intermediates] = presented;
   if (server === undefined) return 'the server has sent no certificate';
+  if (presented.some(({ rsaBits }) => rsaBits > maxRsaBits))
+    return `server sent certificate containing RSA key larger than ${maxRsaBits} bits`;
   const own = certificateProblem(server, now) ?? hostProblem(server, host);
   if (own !== undefined || bundle.some(({ native }) => native.raw.equals(server.native.raw))) return own;
   const authorities = [...bundle, ...intermediates.filter(({ basicConstraints }) => basicConstraints?.cA)];
@@ -51,7 +55,7 @@ function certificateProblem(certificate: ParsedCertificate, now: Date): string |
   if (!(now <= native.validToDate)) return `${outdated} after ${timeOf(native.validToDate)}`;
   if (usages.length > 0 && !usages.includes(id_kp_serverAuth) && !usages.includes(anyExtendedKeyUsage))
     return 'certificate specifies an incompatible key usage';
-  return isSupportedKey(native.publicKey) ? undefined : 'certificate has an insecure or unsupported key';
+  return keyProblem(native.publicKey);
 }
 
 function authorityProblem(authority: ParsedCertificate, below: Certificates): string | undefined {
@@ -59,14 +63,10 @@ function authorityProblem(authority: ParsedCertificate, below: Certificates): st
   if (!below.at(-1)!.hasStrongSignature) return `${unknownAuthority} (cannot verify signature: insecure algorithm)`;
   if (below.length - 1 > (authority.basicConstraints?.pathLenConstraint ?? Infinity))
     return 'too many intermediates for path length constraint';
+  if (authority.nameConstraints === undefined) return undefined;
   const names = below.flatMap((certificate) => certificate.names);
-  const problem = constraintProblem(authority, names);
+  const problem = constraintProblem(authority.nameConstraints, names);
   return problem && `a root or intermediate certificate is not authorized to sign for this name: ${problem}`;
-}
-
-function isSupportedKey({ asymmetricKeyType: type, asymmetricKeyDetails: details }: KeyObject): boolean {
-  if (type === 'rsa') return (details?.modulusLength ?? 0) >= 1024;
-  return type === 'ed25519' || /^(prime256v1|secp(224|384|521)r1)$/.test(details?.namedCurve ?? '');
 }
 
 function isSameEntity({ subject, native }: ParsedCertificate, other: ParsedCertificate): boolean {

@@ -1,6 +1,7 @@
 import type { ParsedCertificate } from './parse.ts';
 
-const anyPolicy = '2.5.29.32.0';
+/** The encoding of 2.5.29.32.0. */
+const anyPolicy = '551d2000';
 
 /**
  * Whether a chain has a policy where an authority requires one (RFC 5280, section 6.1). A TLS client accepts every

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
 import { openWindow, startBrowser, type OpenPage } from '../../harness/open-page.ts';
 
-/** The shell command that runs Wherry, such as `npx wherry`. */
+/** The shell command that runs Wherry, such as `npx --offline wherry`. */
 const wherry =
   process.env['WHERRY_COMMAND'] ?? `'${fileURLToPath(new URL('../../../apps/wherry/bin/wherry', import.meta.url))}'`;
 

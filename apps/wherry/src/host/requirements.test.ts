@@ -6,7 +6,7 @@ const user = { platform: 'linux', uid: 1000 };
 test.each([
   ['scripts/up', undefined, 'sudo scripts/up'],
   ['a tarball', 'wherry', 'sudo wherry up'],
-  ['the npm package', 'npx wherry', 'sudo env "PATH=$PATH" npx wherry up'],
+  ['the npm package', 'npx --offline wherry', 'sudo env "PATH=$PATH" npx --offline wherry up'],
 ])('a user of %s without root gets the command that works', (_, installed, command) => {
   expect(() => requireRootOnLinux('up', { ...user, installed })).toThrow(
     expect.objectContaining({ message: `wherry up needs root. Try: ${command}\n${playHint(installed)}` }),
@@ -15,7 +15,7 @@ test.each([
 });
 
 test('elsewhere than on Linux the error does not ask for root', () => {
-  expect(() => requireRootOnLinux('down', { platform: 'darwin', uid: 501, installed: 'npx wherry' })).toThrow(
+  expect(() => requireRootOnLinux('down', { platform: 'darwin', uid: 501, installed: 'npx --offline wherry' })).toThrow(
     'wherry down needs Linux, and this is darwin. Run it in a Linux virtual machine',
   );
 });

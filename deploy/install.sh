@@ -9,6 +9,7 @@ usage: install.sh [--prefix DIR] [TARBALL]     install or upgrade Wherry
 
   --prefix DIR   installation folder (default: $PREFIX, or /usr/local). Each version is installed in
                  DIR/lib/wherry/<version>, and DIR/bin/wherry is a link to the current one.
+  --keep-newer   change nothing if the current version is newer
   --uninstall    remove all versions; fails while daemons of this host use one
   TARBALL        wherry-<version>-linux-<arch>.tar.gz (default: the unpacked files next to this script)
 
@@ -24,10 +25,12 @@ fail() {
 prefix=${PREFIX:-/usr/local}
 tarball=
 uninstall=no
+keep_newer=no
 while [ $# -gt 0 ]; do
   case $1 in
     --prefix) [ $# -gt 1 ] || fail "--prefix requires a folder"; prefix=$2; shift ;;
     --prefix=*) prefix=${1#--prefix=} ;;
+    --keep-newer) keep_newer=yes ;;
     --uninstall) uninstall=yes ;;
     -h | --help) usage; exit 0 ;;
     -*) usage >&2; fail "unknown option $1" ;;
@@ -47,6 +50,11 @@ is_used() {
     if tr '\0' '\n' 2>/dev/null < "$file" | grep -q -F -e "$1/"; then return 0; fi
   done
   return 1
+}
+
+# Returns whether the first VERSION-BUILD has a higher version than the second. A tilde sorts 1.0.0-rc.1 before 1.0.0.
+is_newer() {
+  ! printf '%s\n' "${1%-*}" "${2%-*}" | tr - '~' | sort -C -V
 }
 
 [ "$(uname -s)" = Linux ] || fail "Wherry requires Linux, but this host runs $(uname -s)"
@@ -92,7 +100,7 @@ if command -v dnf > /dev/null; then
 elif command -v pacman > /dev/null; then
   install='pacman -S --needed' library=gcc-libs packages='docker iptables iproute2 conntrack-tools'
 else
-  install='apt-get install' library=libstdc++6 packages='docker.io iptables iproute2 conntrack'
+  install='apt-get install -o DPkg::Lock::Timeout=600' library=libstdc++6 packages='docker.io iptables iproute2 conntrack'
 fi
 if ! output=$("$work/bin/wherry" version --client 2>&1); then
   fail "Wherry does not run on this host (it requires glibc 2.28 and libstdc++: $install $library): $output"
@@ -100,6 +108,11 @@ fi
 
 name=$(cat "$work/version")-$(cat "$work/build")
 before=$(readlink "$lib/current" 2>/dev/null || true)
+if [ $keep_newer = yes ] && [ -d "$lib/current" ] && is_newer "$before" "$name"; then
+  echo "Wherry $before stays the current version, because it is newer. To go back to $name, run:"
+  echo "  $0 --prefix ${prefix:-/}${tarball:+ $tarball}"
+  exit 0
+fi
 if [ -d "$lib/$name" ]; then
   rm -rf "$work"
 else
@@ -117,17 +130,30 @@ mkdir -p "$prefix/bin"
 link "$name" "$lib/current"
 link ../lib/wherry/current/bin/wherry "$prefix/bin/wherry"
 # Keep the previous version for a downgrade, and all versions that daemons use.
-outdated=
+running=
 for old in "$lib"/*/; do
   old=${old%/}
   case ${old##*/} in "$name" | current) continue ;; esac
-  if is_used "$old"; then outdated=${old##*/}; elif [ "$old" != "$lib/$before" ]; then rm -rf "$old"; fi
+  if is_used "$old"; then
+    # After an interrupted upgrade, daemons run several versions. The newest one counts.
+    is_newer "$running" "${old##*/}" || running=${old##*/}
+  elif [ "$old" != "$lib/$before" ]; then
+    rm -rf "$old"
+  fi
 done
 
 echo "installed Wherry $name in $prefix"
 case ":$PATH:" in *":$prefix/bin:"*) ;; *) echo "add $prefix/bin to PATH" ;; esac
-if [ -n "$outdated" ]; then
-  echo "the daemons of this host still run $outdated; run \"wherry upgrade\" to upgrade them"
+if is_newer "$running" "$name"; then
+  if [ -f "$lib/$name/formats" ] && [ "$(cat "$lib/$name/formats")" != "$(cat "$lib/$running/formats")" ]; then
+    echo "warning: the daemons of this host run the newer version $running, whose store has other formats; only a backup leads back"
+  else
+    echo "warning: the daemons of this host run the newer version $running; \"wherry upgrade\" would downgrade them"
+  fi
+  echo "To stay with the newer version, run:"
+  echo "  $lib/$running/install.sh --prefix ${prefix:-/}"
+elif [ -n "$running" ]; then
+  echo "the daemons of this host still run $running; run \"wherry upgrade\" to upgrade them"
 else
   for program in dockerd iptables-restore ip conntrack; do
     if PATH=$PATH:/usr/sbin:/sbin command -v $program > /dev/null; then continue; fi

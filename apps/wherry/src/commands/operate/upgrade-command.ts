@@ -3,7 +3,7 @@ import { bool, type CommandSpec, defineCommand, string, UsageError } from '@wher
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import { isSingleHost } from '../../config/host.ts';
-import { hostVersions } from '../../daemons/managers/versions.ts';
+import { formatVersionChange, hostVersions } from '../../daemons/managers/versions.ts';
 import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
@@ -40,7 +40,7 @@ the disk is already too full.`,
     if (!isSingleHost(host)) return out(await withPlainErrors(() => upgradeHost({ paths, host, force: flags.force })));
     const before = await versionOfUp(paths);
     await up({ home: flags.home || undefined, demo: false, controlPlanes: undefined, renew: true });
-    out(`\n${before ?? 'an unknown version'} -> ${describeBuild(await buildInfo())}\n`);
+    out(`\n${formatVersionChange(before, describeBuild(await buildInfo()))}\n`);
   },
 });
 

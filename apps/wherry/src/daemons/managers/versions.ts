@@ -26,6 +26,17 @@ export function installedVersion(services: readonly Pick<DaemonState, 'command'>
   return /\/lib\/wherry\/(\d[^/]*)\//.exec(main)?.[1];
 }
 
+/** Compares versions such as `0.3.0-BUILD` and `1.0.0-rc.1 (commit ...)`. Builds and unknown versions have no order. */
+export function isNewerVersion(version: string | undefined, other: string | undefined): boolean {
+  if (version === undefined || other === undefined) return false;
+  return sortKeyOf(version).localeCompare(sortKeyOf(other), 'en', { numeric: true }) > 0;
+}
+
+export function formatVersionChange(before: string | undefined, after: string | undefined): string {
+  const change = `${before ?? 'an unknown version'} -> ${after ?? 'unknown'}`;
+  return isNewerVersion(before, after) ? `${change}, which is a downgrade` : change;
+}
+
 /** Describes an upgrade: the versions of this host, and the hosts that still run another version. */
 export function formatUpgradeResult(
   nodeName: string,
@@ -34,11 +45,19 @@ export function formatUpgradeResult(
   controlPlanes: readonly string[],
 ): string {
   const current = after.get(nodeName);
-  const lines = [`${nodeName}: ${before ?? 'an unknown version'} -> ${current ?? 'unknown'}`];
-  const outdated = [...after].filter(([name, version]) => name !== nodeName && version !== current);
+  const lines = [`${nodeName}: ${formatVersionChange(before, current)}`];
+  const newer = [...after.keys()].filter((name) => isNewerVersion(after.get(name), current));
+  if (newer.length > 0) lines.push(`These hosts run a newer version: ${newer.join(', ')}`);
+  const outdated = [...after].filter(([name, version]) => !newer.includes(name) && version !== current);
   const isFirst = (name: string): number => (controlPlanes.includes(name) ? 0 : 1);
   const next = outdated.map(([name]) => name).toSorted((a, b) => isFirst(a) - isFirst(b) || (a < b ? -1 : 1));
   if (next.length > 0)
     lines.push(`These hosts run another version. Upgrade them next, one at a time: ${next.join(', ')}`);
   return `${lines.join('\n')}\n`;
+}
+
+/** The word `release` sorts after `alpha`, `beta` and `rc`. */
+function sortKeyOf(version: string): string {
+  const [, numbers, stage = 'release'] = /^([\d.]*)(?:-((?:alpha|beta|rc)[\d.]*))?/.exec(version)!;
+  return `${numbers} ${stage}`;
 }

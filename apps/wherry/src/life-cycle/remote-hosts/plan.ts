@@ -4,6 +4,7 @@ import { isSameSettings } from '../../config/change-settings.ts';
 import { withoutOwnEndpoint } from '../../config/cluster-configuration.ts';
 import { removeEmptyFields } from '../../config/settings.ts';
 import { splitAddresses } from '../../host/network/node-addresses.ts';
+import { isNewerVersion } from '../../daemons/managers/versions.ts';
 import type { HostState } from './host-state.ts';
 import type { HostsFile, ListedHost } from './hosts-file.ts';
 import type { SshTarget } from './ssh.ts';
@@ -96,9 +97,7 @@ function membershipProblem(host: PlannedHost, first: PlannedHost): string | unde
 function versionProblem({ record, running, tarball }: PlannedHost): string | undefined {
   if (record?.complete !== true) return undefined;
   if (running.length === 0) return 'runs Wherry neither from the tarball in /usr/local nor from the Debian package';
-  const newer = running.find(
-    (one) => releaseOf(one).localeCompare(releaseOf(tarball.version), 'en', { numeric: true }) > 0,
-  );
+  const newer = running.find((one) => isNewerVersion(one, tarball.version));
   return newer && `runs ${JSON.stringify(newer)}, which is newer than the tarball`;
 }
 

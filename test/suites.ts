@@ -153,6 +153,8 @@ export const suites: readonly Suite[] = [
   row('gitops', 'all', 2, 'test/manual/gitops/*.test.ts', ['docs/gitops.md'], { programs: ['argocd'] }),
 
   row('package', 'core', 3, ['scripts/package-test'], ['apps/{npm-package,standalone}', 'package*.json'], { withoutRoot }),
+  row('own-images', 'all', 2, 'test/install/own-images.test.ts', ['docker-compose.yml', 'deploy/docker', 'apps/kubelet/src/images', wherry('add-ons/images')], { programs: ['docker-compose', 'compose-2', 'busybox'] }),
+  row('apt', 'all', 1, 'test/install/apt/*.test.ts', ['scripts/programs', 'test/runner', 'deploy/{debian,install.sh}', wherry('host/*packages.ts')], { programs: ['python3'] }),
   row('tarball', 'all', 6, ['test/install/tarball/trial'], [...bundle, 'deploy/install.sh', wherry('daemons')], { programs: ['debootstrap'] }),
   row('debian', 'all', 5, ['test/install/tarball/debian'], ['scripts/tarball', 'deploy/{debian,systemd,install.sh}'], { programs: ['debootstrap'] }),
   row('arm64', 'all', 2, ['test/install/tarball/arm64'], bundle),

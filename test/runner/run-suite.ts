@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createWriteStream, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { finished } from 'node:stream/promises';
+import { program } from 'commander';
 import { checkoutRoot } from '../harness/programs.ts';
 import type { Suite } from '../suites.ts';
 import type { Selection } from './select.ts';
@@ -38,7 +39,7 @@ export function install(programs: readonly string[]): string | undefined {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   if (status === 3) return stdout.toString().trim().split('\n').at(-1);
-  if (status !== 0) throw new Error(`scripts/programs ${programs.join(' ')} has failed\n${stdout.toString()}`);
+  if (status !== 0) program.error(`${stdout.toString()}No test has run, because scripts/programs has failed.`);
   return undefined;
 }
 
@@ -46,10 +47,10 @@ export function install(programs: readonly string[]): string | undefined {
 export async function runSuite(suite: Selection, vitestFlags: readonly string[], isShown: boolean): Promise<Report> {
   const details = `${reportsFolder}/${suite.name}.tests.json`;
   rmSync(details, { force: true });
-  const [program, ...args] = commandOf(suite, [...vitestFlags, `--outputFile=${details}`]);
+  const [command, ...args] = commandOf(suite, [...vitestFlags, `--outputFile=${details}`]);
   const startedMs = performance.now();
   const env = { ...process.env, ...suite.env };
-  const child = spawn(program!, args, { stdio: ['ignore', 'pipe', 'pipe'], env, timeout: timeoutMs });
+  const child = spawn(command!, args, { stdio: ['ignore', 'pipe', 'pipe'], env, timeout: timeoutMs });
   const stop = (): void => void child.kill();
   process.once('exit', stop);
   const log = createWriteStream(logOf(suite));

@@ -25,6 +25,9 @@ const packageNames = {
   'wireguard-go': { 'apt-get': 'wireguard-go', dnf: 'wireguard-go', pacman: 'wireguard-go' },
 } as const;
 
+/** The first boot of a cloud machine often installs updates for several minutes. */
+export const lockWaitSeconds = 600;
+
 export type HostProgram = keyof typeof packageNames;
 export type PackageManager = keyof (typeof packageNames)[HostProgram];
 
@@ -56,6 +59,7 @@ export function packagesOf(programs: readonly HostProgram[], manager: PackageMan
 export function installHint(program: HostProgram, manager: PackageManager | undefined): string {
   const [name] = packagesOf([program], manager);
   if (manager === undefined) return `install the package with ${program} (on Debian: ${name})`;
+  if (manager === 'apt-get') return `apt-get install ${name} -o DPkg::Lock::Timeout=${lockWaitSeconds}`;
   return `${manager} ${manager === 'pacman' ? '-S' : 'install'} ${name}`;
 }
 

@@ -23,6 +23,8 @@ export class Progress {
 
   /** Prints a problem that does not stop the command. */
   warn(message: string): void {
+    // On a terminal, the line may hold the title of a running step.
+    if (this.#out.isTTY) this.#out.write('\r\x1b[2K');
     this.#out.write(`  warn ${message}\n`);
   }
 }

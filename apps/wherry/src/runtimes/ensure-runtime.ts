@@ -1,25 +1,16 @@
-import { runProgram } from '@wherry/basics';
 import type { ClusterConfiguration } from '../config/cluster-configuration.ts';
 import { answeringRuntime, protocolAt } from '../host/choose-runtime.ts';
-import {
-  findPackageManager,
-  type HostProgram,
-  hostPrograms,
-  installCalls,
-  isOnPath,
-  packagesOf,
-} from '../host/packages.ts';
+import { installPackages } from '../host/install-packages.ts';
+import { findPackageManager, type HostProgram, hostPrograms, isOnPath, packagesOf } from '../host/packages.ts';
 import {
   type ClusterPaths,
   defaultContainerdEndpoint,
   defaultCrioEndpoint,
   defaultDockerEndpoint,
 } from '../host/paths.ts';
-import { installError } from '../host/requirements.ts';
+import type { Progress } from '../host/progress.ts';
 import { ensureContainerd, findCniPlugins, stopContainerd } from './containerd.ts';
 import { ensureEngine, stopEngine } from './docker-engine.ts';
-
-const installTimeoutMs = 600_000;
 
 /** Chooses the runtime of a new cluster of `wherry up`. If none runs, it is Docker, unless only containerd is installed. */
 export async function chooseUpRuntime(): Promise<string> {
@@ -35,12 +26,19 @@ export function runtimeTitle(endpoint: string): string {
 }
 
 /** Installs missing programs that the daemons need, with the package manager of the host. */
-export async function ensurePrograms(endpoint: string, cluster: ClusterConfiguration): Promise<string> {
+export async function ensurePrograms(
+  endpoint: string,
+  cluster: ClusterConfiguration,
+  progress: Progress,
+): Promise<string> {
   const missing = hostPrograms(cluster).filter((name) => !isOnPath(name));
-  return installPrograms([...(await missingRuntimePrograms(endpoint)), ...missing]);
+  return installPrograms([...(await missingRuntimePrograms(endpoint)), ...missing], progress);
 }
 
-export async function installPrograms(programs: readonly HostProgram[]): Promise<string> {
+export async function installPrograms(
+  programs: readonly HostProgram[],
+  progress: Pick<Progress, 'warn'>,
+): Promise<string> {
   if (programs.length === 0) return 'nothing missing';
   const manager = findPackageManager();
   if (manager === undefined)
@@ -48,12 +46,7 @@ export async function installPrograms(programs: readonly HostProgram[]): Promise
       `missing programs: ${programs.join(', ')}. Install them and run the command again (they cannot be installed automatically, because this host has none of apt-get, dnf and pacman)`,
     );
   const needed = packagesOf(programs, manager);
-  const options = { env: { DEBIAN_FRONTEND: 'noninteractive' }, timeoutMs: installTimeoutMs };
-  try {
-    for (const args of installCalls(manager, needed)) await runProgram(manager, args, options);
-  } catch (error) {
-    throw installError(manager, needed, error);
-  }
+  await installPackages(manager, needed, progress);
   return `installed ${needed.join(', ')}`;
 }
 

@@ -16,7 +16,7 @@ const engineOf = (DockerRootDir: string, OperatingSystem: string) => ({
 
 describe('evaluating the facts of a host', () => {
   test.each([
-    ['apt-get', 'apt-get install conntrack'],
+    ['apt-get', 'apt-get install conntrack -o DPkg::Lock::Timeout=600'],
     ['dnf', 'dnf install conntrack-tools'],
     ['pacman', 'pacman -S conntrack-tools'],
     [undefined, 'install the package with conntrack (on Debian: conntrack)'],

@@ -30,7 +30,11 @@ test.each([
   expect(proxyPrograms(clusterOf(flags))).toEqual(programs);
   expect(findings(flags, {}).filter(({ ok }) => !ok)).toEqual([]);
   expect(refusals(flags, { programs: {} })).toEqual(
-    programs.map((name) => expect.stringMatching(new RegExp(`^${name} is not installed: .*; apt-get install \\w+$`))),
+    programs.map((name) =>
+      expect.stringMatching(
+        new RegExp(`^${name} is not installed: .*; apt-get install \\w+ -o DPkg::Lock::Timeout=600$`),
+      ),
+    ),
   );
 });
 

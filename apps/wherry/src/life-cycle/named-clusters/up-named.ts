@@ -57,7 +57,7 @@ async function claim(request: ClusterRequest, progress: Progress): Promise<Named
   const stopped = record.nodes.filter((node) => !cluster.node(node).host.isOn);
   failOnProblems(memoryProblems(stopped, process.availableMemory()));
   if (existing === undefined) await checkSettings(cluster);
-  await progress.step('programs', () => installPrograms(missingPrograms(record)));
+  await progress.step('programs', () => installPrograms(missingPrograms(record), progress));
   if (existing === undefined) {
     // An interrupted `down` may have left the files of earlier nodes.
     for (const node of record.nodes) clearDisk(cluster.node(node));

@@ -81,12 +81,14 @@ spec:
       containers:
         - name: driver
           image: csi-loop:1
+          imagePullPolicy: Never
           command: [node, examples/csi-loop/main.ts, --csi-address=/csi/csi.sock]
           volumeMounts:
             - { name: socket, mountPath: /csi }
             - { name: pool, mountPath: /var/lib/csi-loop }
         - name: sidecars
           image: csi-loop:1
+          imagePullPolicy: Never
           command: [node, examples/csi-loop/sidecars/main.ts, --csi-address=/csi/csi.sock]
           volumeMounts:
             - { name: socket, mountPath: /csi }
@@ -116,6 +118,7 @@ spec:
       containers:
         - name: driver
           image: csi-loop:1
+          imagePullPolicy: Never
           command: [node, examples/csi-loop/main.ts, --node-id=$(NODE_NAME)]
           env:
             - name: NODE_NAME

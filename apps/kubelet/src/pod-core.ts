@@ -19,6 +19,6 @@ export { statusEvents, type PodEvent } from './pod/status/status-events.ts';
 export { statusPatch } from './pod/status/status-patch.ts';
 export { computePodStatus } from './pod/status/status.ts';
 export { probeMessage, resolveContainerPort, type ProbeKind } from './probes/probe-state.ts';
-export { isImageName, pullPolicyOf } from './runtime/image-name.ts';
+export { isImageName, neverPullMessage, pullPolicyOf } from './runtime/image-name.ts';
 export { writeToClient } from './runtime/write-to-client.ts';
 export { parseLogOptions } from './server/logs.ts';

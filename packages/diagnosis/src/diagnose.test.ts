@@ -38,9 +38,12 @@ test('the values of a Secret are in neither the snapshot nor the findings', asyn
 });
 
 test.each([
-  ['wherry/cluster-dns:0a1b2c', '# As root on the node n, build the image again:\nwherry maintain'],
+  ['wherry/cluster-dns:0a1b2c', '# As root on the node n, build the image:\nwherry maintain'],
+  ['docker.io/wherry/demo:1', '# As root on the node n, build the image:\nwherry maintain --demo-image'],
+  ['wherry/demo', 'kubectl set image pod/p app=IMAGE -n shop'],
+  ['wherry/dashboard:latest', 'kubectl set image pod/p app=IMAGE -n shop'],
   ['wherry/mine:1', 'kubectl set image pod/p app=IMAGE -n shop'],
-])('only an image of an add-on is built again if the node lacks it: %s', async (image, repair) => {
+])('only an image of Wherry is built again if the node lacks it: %s', async (image, repair) => {
   const pods = [waitingPod('p', { reason: 'ErrImageNeverPull' }, { image })];
   expect(diagnose(await read({ pods }))).toMatchObject([{ repair }]);
 });

@@ -5,7 +5,8 @@ import { createServer as createTlsServer } from 'node:https';
 import { gzipSync } from 'node:zlib';
 
 // A registry for tests: `registry.ts ARCHIVE PORT [USER:PASSWORD]`. Each name stands for an image of its own with the
-// files of the archive. $REGISTRY_PEM can name a file with a key and a certificate for TLS.
+// files of the archive. $REGISTRY_PEM can name a file with a key and a certificate for TLS. With
+// $REGISTRY_LOG set, it prints the path of each request.
 const [, , archive = '', port = '', login] = process.argv;
 const files = readFileSync(archive);
 const blobs = new Map<string, Buffer>();
@@ -39,6 +40,7 @@ function manifestOf(name: string): Buffer {
 }
 
 const answer: RequestListener = (request, response) => {
+  if (process.env['REGISTRY_LOG']) console.log(request.url);
   if (login !== undefined && request.headers.authorization !== `Basic ${btoa(login)}`) {
     response.writeHead(401, { 'www-authenticate': 'Basic realm="test"' }).end();
     return;

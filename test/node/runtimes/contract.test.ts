@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createReadStream, writeFileSync } from 'node:fs';
+import { createReadStream, mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
@@ -18,6 +18,7 @@ import { openCri } from '../../../apps/kubelet/src/runtime/cri/open-cri.ts';
 import { openDocker } from '../../../apps/kubelet/src/runtime/docker/docker-runtime.ts';
 import type { ImageService } from '../../../apps/kubelet/src/runtime/image-service.ts';
 import { RuntimeError } from '../../../apps/kubelet/src/runtime/runtime-error.ts';
+import { startMirror } from '../../harness/node/mirror.ts';
 import { runtimeNames } from '../../harness/node/containerd.ts';
 import { type NodeRuntime, nodeRuntime } from '../../harness/node/node-runtime.ts';
 import { loadTestImage, testImage, writeImageFiles, writeTestImage } from '../../harness/node/test-images.ts';
@@ -33,12 +34,12 @@ describe.each(runtimeNames)('%s', (name) => {
   let images: ImageService;
   let pods = 0;
 
-  function open(home: string): ReturnType<typeof openDocker> {
+  function open(home: string, sandboxImage = 'wherry/pause:1'): ReturnType<typeof openDocker> {
     const options: RuntimeOptions = {
       endpoint: node.endpoint,
       timeoutMs: 120_000,
       owner: { home, node: 'node' },
-      sandboxImage: 'wherry/pause:1',
+      sandboxImage,
       limits: {
         memoryBytes: 2 ** 32,
         lowestOomScore: 1000,
@@ -350,5 +351,21 @@ describe.each(runtimeNames)('%s', (name) => {
     const [digest = ''] = (await images.status(image))?.digests ?? [];
     await images.verifyLogin(digest, login);
     await expect(images.verifyLogin(digest, { ...login, password: 'wrong' })).rejects.toThrow(RuntimeError);
+  });
+
+  test('an image for sandboxes under wherry/ is built, although a mirror offers it', async () => {
+    await using mirror = await startMirror(join(dir, 'image.tar'));
+    const image = 'docker.io/wherry/pause:2';
+    await node.kill();
+    if (node.containerd !== undefined) {
+      node.containerd.sandboxImage = image;
+      const folder = join(node.containerd.folder, 'certs.d/docker.io');
+      mkdirSync(folder, { recursive: true });
+      writeFileSync(join(folder, 'hosts.toml'), `server = "${mirror.url}"\n`);
+    }
+    await node.start('--live-restore', `--registry-mirror=${mirror.url}`);
+    await createPod('true', {}, (await open('/one', image)).runtime);
+    await node.pull('docker.io/other/app:1');
+    expect(mirror.requested()).toEqual(['other/app']);
   });
 });

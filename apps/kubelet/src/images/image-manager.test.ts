@@ -224,3 +224,23 @@ test('an image that is built after a failed pull of its name is present for all 
   images = await startManager();
   expect(await outcome(image)).toBe('present');
 });
+
+describe.each([undefined, 'Always', 'IfNotPresent'])('with the pull policy %s', (policy) => {
+  const find = (name: string) => images.findLocally(name, policy, async () => []);
+  const hosts = ['', 'docker.io/', 'index.docker.io/', 'Docker.IO/', 'registry-1.docker.io:443/', 'mirror.gcr.io/'];
+
+  test.each(hosts)('%swherry/demo:1 is never pulled, and runs if the node has it', async (host) => {
+    const message = expect.stringContaining('wherry maintain --demo-image');
+    expect(await find(`${host}wherry/demo:1`)).toEqual({ outcome: 'refused', reason: 'ErrImageNeverPull', message });
+    engine.tags.push('wherry/demo:1');
+    expect(await find(`${host}wherry/demo:1`)).toEqual({ outcome: 'present', id });
+  });
+
+  test.each(['wherry/demo', 'wherry/dmeo:1', `wherry/demo@${id}`])('%s is never pulled', async (name) => {
+    expect(await find(name)).toMatchObject({ outcome: 'refused' });
+  });
+
+  test.each(['r.example.com/wherry/demo:1', 'team/wherry/a:1', 'wherry:5000/a'])('%s is pulled', async (name) => {
+    expect(await find(name)).toMatchObject({ outcome: 'pull' });
+  });
+});

@@ -1,6 +1,7 @@
 import type { Secret } from '@wherry/api';
+import { ownImageName } from '@wherry/api/pod-logic';
 import { nextBackOff, type BackOff } from '../pod/state/back-off.ts';
-import { isImageName, pullPolicyOf } from '../runtime/image-name.ts';
+import { isImageName, neverPullMessage, pullPolicyOf } from '../runtime/image-name.ts';
 import type { ImageService, ImageStatus } from '../runtime/image-service.ts';
 import type { PullRecords } from './pull-records.ts';
 import type { RegistryCredentials } from './registry-credentials.ts';
@@ -60,12 +61,11 @@ export class ImageManager {
     }
     const effective = pullPolicyOf(policy, image);
     if (effective === 'Always') return { outcome: 'pull', policy: effective };
-    const found = await this.inspect(image);
+    const found = await this.inspect(ownImageName(image) ?? image);
     if (found !== undefined && (await this.#access.allows(image, found, readSecrets)))
       return { outcome: 'present', id: found.id };
     if (effective === 'IfNotPresent') return { outcome: 'pull', policy: effective };
-    const message = `Container image "${image}" is not present with pull policy of Never`;
-    return { outcome: 'refused', reason: 'ErrImageNeverPull', message };
+    return { outcome: 'refused', reason: 'ErrImageNeverPull', message: neverPullMessage(policy, image) };
   }
 
   async inspect(image: string): Promise<ImageStatus | undefined> {

@@ -1,6 +1,7 @@
 import type { Container } from '@wherry/api';
 import {
   isImageName,
+  neverPullMessage,
   nextBackOff,
   pullErrorShownMs,
   pullPolicyOf,
@@ -55,7 +56,7 @@ export class SimulatedImages {
       record({ container: name, type, reason, message });
     const pull = this.#present.has(image) ? undefined : behaviour.pull;
     const policy = pullPolicyOf(imagePullPolicy, image);
-    const refusal = checksNames ? refusalOf(image, policy === 'Never' && pull?.error !== undefined) : undefined;
+    const refusal = checksNames ? refusalOf(container, policy === 'Never' && pull?.error !== undefined) : undefined;
     if (refusal !== undefined) {
       note('Warning', refusal.reason === 'InvalidImageName' ? 'InspectFailed' : refusal.reason, refusal.message);
       note('Warning', 'Failed', `Error: ${refusal.reason}`);
@@ -100,11 +101,14 @@ export class SimulatedImages {
   }
 }
 
-function refusalOf(image: string, isAbsent: boolean): { reason: string; message: string } | undefined {
+function refusalOf(
+  { image = '', imagePullPolicy }: Container,
+  isAbsent: boolean,
+): { reason: string; message: string } | undefined {
   if (!isImageName(image)) {
     const message = `Failed to apply default image tag "${image}": couldn't parse image name "${image}": invalid reference format`;
     return { reason: 'InvalidImageName', message };
   }
-  const message = `Container image "${image}" is not present with pull policy of Never`;
+  const message = neverPullMessage(imagePullPolicy, image);
   return isAbsent ? { reason: 'ErrImageNeverPull', message } : undefined;
 }

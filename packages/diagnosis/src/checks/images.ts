@@ -1,4 +1,5 @@
 import type { Pod } from '@wherry/api';
+import { imageBuildCommand, ownImageName } from '@wherry/api/pod-logic';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
@@ -23,8 +24,6 @@ const problems: readonly (readonly [pattern: RegExp, reason: string, words: stri
   ],
   [/not found|unknown|404/i, 'ImageNotFound', 'does not exist in its registry'],
 ];
-/** Each host of Wherry builds these images itself. `wherry up` gives them other tags than `init`. */
-const addOnImage = /^wherry\/(cluster-dns|metrics-server|cloud-controller-manager|dashboard):/;
 const waitingReasons = new Set([
   'ErrImagePull',
   'ImagePullBackOff',
@@ -32,6 +31,7 @@ const waitingReasons = new Set([
   'InvalidImageName',
   'ImageInspectError',
 ]);
+const ownImageWords = 'is not on the node, and images under wherry/ are never pulled';
 
 export function* checkImages(view: ClusterView, pod: Pod): Iterable<Fault> {
   for (const { container, status } of containersOf(pod)) {
@@ -44,14 +44,15 @@ export function* checkImages(view: ClusterView, pod: Pod): Iterable<Fault> {
     const searched = `${state} ${detail.replaceAll(image, '')}`;
     const [, reason = 'ImagePull', words = 'cannot be pulled'] = problems.find(([one]) => one.test(searched)) ?? [];
     const top = view.topOf(pod);
-    const isDemo = image === 'wherry/demo:1' && pod.metadata.labels?.['app'] === 'demo';
-    const isLost = reason === 'ImageNotOnNode' && (isDemo || addOnImage.test(image));
+    const isOwn = reason === 'ImageNotOnNode' && ownImageName(image) !== undefined;
+    const build = imageBuildCommand(image);
+    const isLost = isOwn && build !== undefined;
     const change = reason === 'RegistryLogin' ? loginCommands(view, pod) : imageCommands(view, pod, name);
-    const restore = `${note(`As root on the node ${pod.spec.nodeName}, build the image again:`)}\nwherry maintain`;
+    const restore = `${note(`As root on the node ${pod.spec.nodeName}, build the image:`)}\n${build}`;
     yield faultOf(pod, {
       reason,
       part: isLost ? `${name} ${pod.spec.nodeName}` : name,
-      cause: `Container ${name} of ${titleOf(top)} cannot start: the image ${image} ${words}.`,
+      cause: `Container ${name} of ${titleOf(top)} cannot start: the image ${image} ${isOwn ? ownImageWords : words}.`,
       evidence: [`${state}: ${detail}`, ...(/Login|NotFound/.test(reason) ? describePullSecrets(view, pod) : [])],
       repair: isLost ? restore : change,
     });

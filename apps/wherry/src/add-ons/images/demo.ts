@@ -8,9 +8,9 @@ import type { ClusterPaths } from '../../host/paths.ts';
 import { runWherry } from '../../host/processes/processes.ts';
 import type { HostRuntime } from '../../runtimes/host-runtime.ts';
 import { waitForWorkloads } from '../workload-status.ts';
+import { demoImage } from './image-record.ts';
 import { ensureNodeImage } from './node-image.ts';
 
-export const demoImage = 'wherry/demo:1';
 const server = deployFilePath('demo/server.mjs');
 /** Programs in the demo image for users who open a shell in a container. */
 const programs = ['sh', 'cat', 'echo', 'env', 'hostname', 'id', 'ls', 'ps', 'sleep'];

@@ -7,6 +7,7 @@ import type { ClusterPaths } from '../../host/paths.ts';
 
 /** Tag of images in the manifests of deploy/addons. */
 export const sharedTag = '1';
+export const demoImage = 'wherry/demo:1';
 
 /** Returns the images that this host must have, because no registry has them. */
 export function wantedImages(paths: ClusterPaths): string[] {

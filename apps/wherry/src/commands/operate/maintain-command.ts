@@ -1,10 +1,12 @@
-import { type CommandSpec, defineCommand, UsageError } from '@wherry/command-line';
+import { bool, type CommandSpec, defineCommand, UsageError } from '@wherry/command-line';
+import { demoImage, recordImage } from '../../add-ons/images/image-record.ts';
 import { updateAdminKubeconfig } from '../../certs/users/admin-user.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
+import { requireHost } from '../../host/single-host.ts';
 import { findClusterWork, hasPendingWork } from '../../life-cycle/maintenance/pending-work.ts';
 import { homeFlag } from '../flags.ts';
 
@@ -20,11 +22,15 @@ Missing and damaged files of this host are rebuilt. For those that cannot be, th
 While "wherry certs rotate" runs, the command does the part of this host.
 
 Each host runs this command by itself, at its start and regularly afterwards. It prints nothing if there is nothing to do.`,
-  flags: homeFlag,
+  flags: {
+    ...homeFlag,
+    'demo-image': bool(`Build the image ${demoImage} on this host too, and restore it from now on`),
+  },
   run: async ({ flags, args, out, io }) => {
     if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
     requireRoot('wherry maintain');
     const paths = clusterPaths(flags.home || undefined);
+    if (flags['demo-image']) await recordDemoImage(paths);
     try {
       if (!(await hasPendingWork(paths, io.now()))) return;
       using lock = new DisposableStack();
@@ -37,6 +43,12 @@ Each host runs this command by itself, at its start and regularly afterwards. It
     }
   },
 });
+
+async function recordDemoImage(paths: ClusterPaths): Promise<void> {
+  requireHost(paths);
+  using _lock = await lockHost(paths);
+  recordImage(paths, demoImage);
+}
 
 async function doClusterWork(paths: ClusterPaths, out: (text: string) => void): Promise<void> {
   const work = await findClusterWork(paths);

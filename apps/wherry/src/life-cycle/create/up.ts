@@ -1,8 +1,8 @@
 import { isBundle, userFacingCommand } from '@wherry/bundle/program-path';
 import type { RestClient } from '@wherry/client';
 import { addOns } from '../../add-ons/add-on-list.ts';
-import { buildDemoImage, curlDemo, demoImage, deployDemo } from '../../add-ons/images/demo.ts';
-import { recordImage } from '../../add-ons/images/image-record.ts';
+import { buildDemoImage, curlDemo, deployDemo } from '../../add-ons/images/demo.ts';
+import { demoImage, recordImage } from '../../add-ons/images/image-record.ts';
 import { waitForAddOn } from '../../add-ons/workload-status.ts';
 import { needsOtherNames } from '../../certs/api-names.ts';
 import { allowCertificateRotation } from '../../certs/bootstrap/bootstrap-objects.ts';
@@ -91,7 +91,7 @@ export async function up(options: UpOptions): Promise<void> {
   using _lock = await lockHost(paths);
   const progress = new Progress();
   try {
-    await progress.step('programs', () => ensurePrograms(runtime, host.cluster));
+    await progress.step('programs', () => ensurePrograms(runtime, host.cluster, progress));
     await progress.step(runtimeTitle(runtime), () => ensureRuntime(paths, runtime));
   } catch (error) {
     throw new Error(`${(error as Error).message}\n${playHint()}`);

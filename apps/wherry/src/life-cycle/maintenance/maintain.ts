@@ -1,6 +1,7 @@
 import { CliError, throwCollected } from '@wherry/command-line';
 import { rebuildAppImages } from '../../add-ons/images/app-images.ts';
-import { buildDemoImage, demoImage } from '../../add-ons/images/demo.ts';
+import { buildDemoImage } from '../../add-ons/images/demo.ts';
+import { demoImage } from '../../add-ons/images/image-record.ts';
 import { ensureBaseImage } from '../../add-ons/images/node-image.ts';
 import { renewCertificate } from '../../certs/renew-certificates.ts';
 import { checkRestart } from '../../checks/check-restart.ts';

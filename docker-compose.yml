@@ -5,6 +5,9 @@
 #   docker compose exec -T demo cat /etc/wherry/own/outside/admin.kubeconfig > admin.kubeconfig
 #   kubectl --kubeconfig admin.kubeconfig get nodes,pods -A -o wide
 #   docker compose down -v                                 # removes everything
+#
+# Each image has `pull_policy: never`, because the project does not own wherry/ on Docker Hub. Compose 1.29 ignores that field, so
+# the service that builds an image stands before the others that use it.
 
 x-build-args: &build-args
   BASE: ${BASE:-node:24-bookworm-slim}
@@ -13,6 +16,7 @@ x-build-args: &build-args
 
 x-apiserver: &apiserver
   image: wherry/daemons:compose
+  pull_policy: never
   restart: unless-stopped
   # The health check kills a daemon that hangs, which it could not do if the daemon were process 1.
   init: true
@@ -33,6 +37,7 @@ x-apiserver: &apiserver
 
 x-controller-manager: &controller-manager
   image: wherry/daemons:compose
+  pull_policy: never
   restart: unless-stopped
   init: true
   depends_on:
@@ -47,6 +52,7 @@ x-controller-manager: &controller-manager
 
 x-scheduler: &scheduler
   image: wherry/daemons:compose
+  pull_policy: never
   restart: unless-stopped
   init: true
   depends_on:
@@ -61,6 +67,7 @@ x-scheduler: &scheduler
 
 x-node: &node
   image: wherry/node:compose
+  pull_policy: never
   restart: unless-stopped
   depends_on:
     credentials: { condition: service_completed_successfully }
@@ -78,6 +85,7 @@ services:
   # Creates the certificates and kubeconfigs, and exits.
   credentials:
     image: wherry/daemons:compose
+    pull_policy: never
     build: { context: ., dockerfile: deploy/docker/Dockerfile, target: daemons, args: *build-args }
     command: [compose.mjs, credentials, apiserver-1, apiserver-2, apiserver-3, --, node-1, node-2, node-3]
     # Additional names and addresses in the apiserver certificates, separated by commas, for access from other hosts.
@@ -112,6 +120,7 @@ services:
   # Forwards connections to the apiservers, and to the demo on the nodes.
   load-balancer:
     image: wherry/daemons:compose
+    pull_policy: never
     restart: unless-stopped
     depends_on:
       credentials: { condition: service_completed_successfully }
@@ -150,6 +159,7 @@ services:
   # docker compose exec demo wherry get pods -A
   demo:
     image: wherry/daemons:compose
+    pull_policy: never
     restart: unless-stopped
     depends_on:
       credentials: { condition: service_completed_successfully }

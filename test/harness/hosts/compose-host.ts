@@ -115,8 +115,8 @@ export class ComposeHost implements AsyncDisposable {
       DOCKER_HOST: `unix://${this.folder}/docker.sock`,
       COMPOSE_PROJECT_NAME: 'demo',
       COMPOSE_FILE: ['docker-compose.yml', ...(lacks ? ['deploy/docker/capabilities.yml'] : [])].join(':'),
-      BASE: 'wherry/base:local',
-      NODE_BASE: 'wherry/node-base:local',
+      BASE: 'localhost/wherry/base:local',
+      NODE_BASE: 'localhost/wherry/node-base:local',
       PROGRAMS: 'given',
       PATH: `${process.env['PATH']}:/usr/sbin:/sbin`,
     };

@@ -361,7 +361,7 @@ describe.each(runtimeNames)('%s', (name) => {
       node.containerd.sandboxImage = image;
       const folder = join(node.containerd.folder, 'certs.d/docker.io');
       mkdirSync(folder, { recursive: true });
-      writeFileSync(join(folder, 'hosts.toml'), `server = "${mirror.url}"\n`);
+      writeFileSync(join(folder, 'hosts.toml'), `server = "${mirror.url}"\n[host."${mirror.url}"]\n`);
     }
     await node.start('--live-restore', `--registry-mirror=${mirror.url}`);
     await createPod('true', {}, (await open('/one', image)).runtime);

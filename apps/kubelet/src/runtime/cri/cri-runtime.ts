@@ -1,6 +1,7 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Duplex } from 'node:stream';
+import { ownImageName } from '@wherry/api/pod-logic';
 import { type Cri, GrpcError, ignoreNotFound } from '@wherry/cri';
 import { isProcessGone } from '../../cgroups/cgroup-usage.ts';
 import type { Logger } from '../../logger.ts';
@@ -34,6 +35,8 @@ import { forwardPort, runSession } from './streaming.ts';
 export interface CriFeatures {
   readonly info: RuntimeInfo;
   readonly cniConfigFolder: string | undefined;
+  /** If it is false, `info.sandboxImage` comes from the kubelet's flag, and the runtime may use another image. */
+  readonly reportsSandboxImage: boolean;
   readonly imageVolumes: ImageVolumeSupport;
 }
 
@@ -98,8 +101,16 @@ export class CriRuntime implements ContainerRuntime {
     return Promise.resolve();
   }
 
-  createSandbox(config: SandboxConfig): Promise<string> {
-    return converted(this.#sandboxes.run(config, this.info.sandboxImage));
+  async createSandbox(config: SandboxConfig): Promise<string> {
+    const image = this.info.sandboxImage;
+    // The runtime would pull a missing image, also one under wherry/.
+    if (ownImageName(image) !== undefined) {
+      await converted(this.#sandboxes.loadPauseImage(image)).catch((error: unknown) => {
+        if (this.#features.reportsSandboxImage) throw error;
+        this.#options.log.debug({ image, err: error }, 'built-in sandbox image not loaded');
+      });
+    }
+    return converted(this.#sandboxes.run(config, image));
   }
 
   /** CRI creates and starts a sandbox in one call. */

@@ -37,7 +37,7 @@ export class CriSandboxes {
   /** Ids that are known to belong to sandboxes. Knowing this saves a call for each inspection. */
   readonly #known = new Set<string>();
   readonly #hidden = new Set<string>();
-  #loadingPause: Promise<unknown> | undefined;
+  readonly #loadingPause = new Map<string, Promise<void>>();
 
   constructor(cri: Cri, options: SandboxOptions) {
     this.#cri = cri;
@@ -81,6 +81,19 @@ export class CriSandboxes {
       removeIfEmpty(folder);
       throw error;
     }
+  }
+
+  /** Loads the kubelet's own image for sandboxes under a name, unless the runtime has that name. */
+  loadPauseImage(name: string): Promise<void> {
+    const load = async (): Promise<void> => {
+      if ((await inspectImage(this.#cri, name)) !== undefined) return;
+      const configuration = { Entrypoint: ['/pause'], Labels: { [containerLabels.ours]: 'true' } };
+      const image = { names: [name], configuration, layers: [toLayer(await createPauseLayer())] };
+      await loadImages(this.#cri, writeImageArchive([image]));
+    };
+    const loading = this.#loadingPause.get(name) ?? load().finally(() => this.#loadingPause.delete(name));
+    this.#loadingPause.set(name, loading);
+    return loading;
   }
 
   /** Returns the settings of a container's sandbox, which CRI needs again for each container. */
@@ -149,20 +162,11 @@ export class CriSandboxes {
    */
   async #replaceMissingImage(error: Error, name: string | undefined): Promise<void> {
     if (name === undefined) throw error;
-    const load = async (): Promise<void> => {
-      this.#options.log.warn(
-        { image: name, err: error },
-        'sandbox image not pulled, so the built-in one is used if it is missing',
-      );
-      if ((await inspectImage(this.#cri, name)) !== undefined) return;
-      const configuration = { Entrypoint: ['/pause'], Labels: { [containerLabels.ours]: 'true' } };
-      const image = { names: [name], configuration, layers: [toLayer(await createPauseLayer())] };
-      await loadImages(this.#cri, writeImageArchive([image]));
-    };
-    this.#loadingPause ??= load().finally(() => {
-      this.#loadingPause = undefined;
-    });
-    await this.#loadingPause.catch((failure: Error) => {
+    this.#options.log.warn(
+      { image: name, err: error },
+      'sandbox image not pulled, so the built-in one is used if it is missing',
+    );
+    await this.loadPauseImage(name).catch((failure: Error) => {
       throw new Error(`${error.message}; ${failure.message}`, { cause: failure });
     });
   }

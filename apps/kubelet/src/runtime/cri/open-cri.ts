@@ -57,7 +57,12 @@ async function featuresOf(cri: Cri, { sandboxImage }: RuntimeOptions): Promise<C
     sandboxImage: settings?.sandboxImage ?? sandboxImage,
     imageFsPath: properties.imageFsPath,
   };
-  return { info, cniConfigFolder: settings?.cniConfigFolder, imageVolumes: imageVolumesOf(properties) };
+  return {
+    info,
+    cniConfigFolder: settings?.cniConfigFolder,
+    reportsSandboxImage: settings?.sandboxImage !== undefined,
+    imageVolumes: imageVolumesOf(properties),
+  };
 }
 
 /** CRI has no flag for this feature, and older versions ignore its fields. */

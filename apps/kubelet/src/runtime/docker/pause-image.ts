@@ -1,18 +1,18 @@
 import { Readable } from 'node:stream';
+import { ownImageName } from '@wherry/api/pod-logic';
 import type Docker from 'dockerode';
-import { defaultPauseImage } from '../container-config.ts';
 import { ignoreNotFound, waitForSuccess } from './engine/engine-error.ts';
 import { createPauseLayer } from '../pause-elf.ts';
 
-/** Makes sure that the image for the pod sandbox exists. The kubelet builds the default image, and pulls any other. */
+/** Makes sure that the image for the pod sandbox exists. The kubelet builds one under wherry/, and pulls any other. */
 export async function ensurePauseImage(docker: Docker, image: string): Promise<void> {
   if (await docker.getImage(image).inspect().catch(ignoreNotFound)) return;
-  if (image !== defaultPauseImage) return waitForSuccess((await docker.pull(image)) as Readable, `pull of ${image}`);
+  if (ownImageName(image) === undefined)
+    return waitForSuccess((await docker.pull(image)) as Readable, `pull of ${image}`);
   const archive = Readable.from([await createPauseLayer()]);
-  const [repo, tag] = image.split(':');
   const changes = ['ENTRYPOINT ["/pause"]', 'LABEL io.wherry=true'];
   await waitForSuccess(
-    (await docker.importImage(archive, { repo, tag, changes })) as unknown as Readable,
+    (await docker.importImage(archive, { repo: image, changes })) as unknown as Readable,
     `import of ${image}`,
   );
 }

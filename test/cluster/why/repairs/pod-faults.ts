@@ -57,7 +57,7 @@ export const podFaults: Record<string, Broken> = {
   ImageNotOnNode: pulls('not found', 'Never'),
   RegistryUnreachable: pulls('no such host'),
   ImagePull: pulls('no match for platform in manifest'),
-  RegistryLogin: { container: { imagePullPolicy: 'Always' }, options: privateRegistry('registry') },
+  RegistryLogin: { container: { image: 'private:1', imagePullPolicy: 'Always' }, options: privateRegistry('registry') },
   'Crash of a postStart hook': { ...busybox('sleep 9999', { lifecycle: { postStart: { exec: { command: ['false'] } } } }), options: { programs: true }, edit: 's/"false"/"true"/' },
   RunsAsRoot: { container: { securityContext: { runAsNonRoot: true, runAsUser: 0 } }, edit: 's/runAsUser: 0/runAsUser: 7/' },
   ProbePort: { container: { ...serves, readinessProbe: { httpGet: { port: 81 } } }, behaviour: { listen: [8080], exit: { code: 0, afterMs: 1e9 } } },

@@ -12,6 +12,7 @@ import { type Host, kubeletPort } from '../../config/host.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
 import { versionAnnotation } from '../../daemons/managers/versions.ts';
 import { asWarning, type Finding } from '../../host/finding.ts';
+import { knownApiservers } from '../../host/kubeconfigs/known-apiservers.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { isNodeReady } from '../node-state.ts';
 import { findPathMtu, readMtu } from './path-mtu.ts';
@@ -59,7 +60,9 @@ export async function checkOtherPods(paths: ClusterPaths, host: Host, nodes: rea
   const others = otherNodes(host, nodes);
   if (others.length === 0 || host.cluster.podNetwork.backend === 'none') return [];
   // Only kube-proxy may list these resources on every host.
-  await using client = new RestClient(loadKubeconfig({ path: kubeconfigPath(paths, 'kube-proxy') }).config);
+  const { config } = loadKubeconfig({ path: kubeconfigPath(paths, 'kube-proxy') });
+  // The servers in that kubeconfig may all have been replaced.
+  await using client = new RestClient({ ...config, servers: knownApiservers(paths) });
   const list = async <T>(path: string): Promise<T[]> =>
     (await client.request<{ items: T[] }>({ method: 'GET', path, timeoutMs })).items;
   const [slices, policies] = await Promise.all([

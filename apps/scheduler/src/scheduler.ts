@@ -130,6 +130,8 @@ export class Scheduler {
     if (isPodTerminal(pod)) return this.removePod(pod);
     const before = old?.metadata.uid === pod.metadata.uid ? old : undefined;
     if (pod.spec.nodeName) return this.#setPlaced(before, pod, pod.spec.nodeName);
+    // A restore has undone the binding.
+    if (before?.spec.nodeName) this.removePod(before);
     if (this.#options.profiles.of(pod) === undefined) return;
     if (pod.metadata.deletionTimestamp !== undefined) return this.removePod(pod);
     const info = createPodInfo(pod);

@@ -225,6 +225,12 @@ export const isServiceUnavailable = (error: unknown): boolean => hasReason(error
  */
 export const isExpired = (error: unknown): boolean => hasReason(error, 'Expired') || hasReason(error, 'Gone');
 
+/** Whether a resourceVersion is newer than all data of the server, as it can be after a restore. */
+export function isTooLargeResourceVersion(error: unknown): boolean {
+  const causes = error instanceof StatusError ? error.status.details?.causes : undefined;
+  return causes?.some(({ reason }) => reason === 'ResourceVersionTooLarge') ?? false;
+}
+
 function hasReason(error: unknown, reason: string): boolean {
   return error instanceof StatusError && error.reason === reason;
 }

@@ -255,3 +255,31 @@ test('fails its health check if the work of a leader goes on long after the Leas
   await running;
   expect(elector.checkHealth()).toBe(true);
 });
+
+test.each([
+  ['revisions go back', '0'],
+  ['revisions go back, and are raised', '1000000'],
+])('a leader ends its tenure when it finds its own Lease from a backup: %s', async (_, resourceVersion) => {
+  const state = { broken: false } as { lease?: Lease; broken: boolean };
+  await using server = await startFakeServer(leaseServer(state));
+  await using client = new RestClient(server.config);
+  const tenures: AbortSignal[] = [];
+  const elector = new LeaderElector({
+    client,
+    lease: { namespace: 'kube-system', name: 'x' },
+    identity: 'a',
+    retryPeriodMs: 20,
+    async onStartedLeading(leading, tenure) {
+      if (tenures.push(tenure) > 1) return;
+      const { metadata, spec } = state.lease!;
+      const renewTime = '2020-01-01T00:00:00.000000Z';
+      state.lease = { metadata: { ...metadata, resourceVersion }, spec: { ...spec, renewTime } };
+      await eventually(() => leading.aborted);
+    },
+    onStoppedLeading: () => undefined,
+  });
+  await elector.run(new AbortController().signal);
+  expect(tenures[0]?.aborted).toBe(true);
+  await elector.run(new AbortController().signal);
+  expect(tenures).toHaveLength(2);
+});

@@ -19,8 +19,9 @@ export interface LeaderElectorOptions {
   /**
    * Runs the work of the leader.
    * @param signal aborts when leadership is lost or the elector is stopped
-   * @param tenure aborts when the elector is stopped, or finds that the Lease is no longer its own. A leader that only
-   *   could not reach the apiserver gets the same signal again. No other leader has worked since, so it can keep its state.
+   * @param tenure aborts when the elector is stopped, or finds that the Lease is no longer its own or comes from a
+   *   backup. A leader that only could not reach the apiserver gets the same signal again. No other leader has worked
+   *   since, so it can keep its state.
    */
   onStartedLeading(signal: AbortSignal, tenure: AbortSignal): Promise<void>;
   /**
@@ -118,7 +119,7 @@ export class LeaderElector {
       if (stop.aborted) return false;
       const startMs = this.#clock.monotonicMs();
       if (await this.#tryAcquireOrRenew(signal, lastMs + this.#renewDeadlineMs - startMs)) lastMs = startMs;
-      else if (!signal.aborted && (!this.isLeader || this.#clock.monotonicMs() - lastMs >= this.#renewDeadlineMs))
+      else if (!signal.aborted && (!this.#tenure || this.#clock.monotonicMs() - lastMs >= this.#renewDeadlineMs))
         return true;
     }
   }
@@ -150,7 +151,13 @@ export class LeaderElector {
       }
       const current = await this.#get(signal);
       this.#observed = observeLease(this.#observed, current?.spec, this.#clock.monotonicMs());
+      const isRestored = isRenewedEarlier(current, this.#lease);
       this.#lease = current;
+      if (isRestored && this.#tenure !== undefined) {
+        // The state of the leader describes writes that the cluster no longer has.
+        this.#endTenure();
+        return false;
+      }
       if (!this.isLeader) this.#endTenure();
       if (!mayAcquire(this.#observed, identity, this.#clock.monotonicMs())) return false;
       await (current === undefined ? this.#create(signal) : this.#update(current, signal));
@@ -216,6 +223,10 @@ export class LeaderElector {
     this.#reportedLeader = holder;
     this.#options.onNewLeader?.(holder);
   }
+}
+
+function isRenewedEarlier(lease: Lease | undefined, than: Lease | undefined): boolean {
+  return Date.parse(lease?.spec.renewTime ?? '') < Date.parse(than?.spec.renewTime ?? '');
 }
 
 const releaseTimeoutMs = 2_000;

@@ -36,6 +36,11 @@ export class ServiceController {
       onUpdate: (old, service) => {
         if (hasServiceChanged(old, service)) add(service);
       },
+      // After a restore, the written versions can be higher than the current ones.
+      onRelist: () => {
+        for (const key of this.#written.keys()) this.#queue.add(key);
+        this.#written.clear();
+      },
       onDelete: (service) => {
         this.#problems.delete(keyOf(service));
         this.#written.delete(keyOf(service));

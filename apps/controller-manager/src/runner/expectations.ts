@@ -16,7 +16,7 @@ export class Expectations {
   wrote(key: string, resource: string, resourceVersion: string | undefined, now: number): void {
     const version = Number(resourceVersion);
     if (!Number.isFinite(version)) return;
-    const expected = this.#of(key, now);
+    const expected = this.#of(key, resource, now);
     expected.versions.set(resource, Math.max(expected.versions.get(resource) ?? 0, version));
   }
 
@@ -25,7 +25,7 @@ export class Expectations {
    * deletionTimestamp.
    */
   deleted(key: string, resource: string, objectKey: string, uid: string | undefined, now: number): void {
-    this.#of(key, now).deletions.push({ resource, objectKey, uid });
+    this.#of(key, resource, now).deletions.push({ resource, objectKey, uid });
   }
 
   /** Whether the caches show all writes of the key, or five minutes have passed. */
@@ -37,7 +37,17 @@ export class Expectations {
     return true;
   }
 
+  /** Whether a cache has gone back, because the store was restored. It will never show the writes then. */
+  #isUndone({ cachedVersions }: Expected): boolean {
+    return cachedVersions.entries().some(([resource, before]) => {
+      const version = this.#cached.resourceVersion(resource);
+      // The version is 0 during a list, and infinite without a cache.
+      return version > 0 && version < before && Number.isFinite(before);
+    });
+  }
+
   #met(expected: Expected): boolean {
+    if (this.#isUndone(expected)) return true;
     for (const [resource, version] of expected.versions) {
       if (this.#cached.resourceVersion(resource) < version) return false;
       expected.versions.delete(resource);
@@ -56,13 +66,14 @@ export class Expectations {
     this.#sweepAt = Math.max(minSweep, 2 * this.#keys.size);
   }
 
-  #of(key: string, now: number): Expected {
+  #of(key: string, resource: string, now: number): Expected {
     let expected = this.#keys.get(key);
     if (expected === undefined) {
       if (this.#keys.size >= this.#sweepAt) this.#sweep(now);
-      expected = { versions: new Map(), deletions: [], expiresAt: 0 };
+      expected = { versions: new Map(), cachedVersions: new Map(), deletions: [], expiresAt: 0 };
       this.#keys.set(key, expected);
     }
+    expected.cachedVersions.set(resource, this.#cached.resourceVersion(resource));
     expected.expiresAt = now + expiryMs;
     return expected;
   }
@@ -78,6 +89,8 @@ export interface CachedState {
 
 interface Expected {
   readonly versions: Map<string, number>;
+  /** The version of each cache at the time of the last write. */
+  readonly cachedVersions: Map<string, number>;
   deletions: { readonly resource: string; readonly objectKey: string; readonly uid: string | undefined }[];
   expiresAt: number;
 }

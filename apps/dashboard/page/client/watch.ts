@@ -1,4 +1,4 @@
-import { StatusError, type Status } from '@wherry/apimachinery';
+import { isTooLargeResourceVersion, StatusError, type Status } from '@wherry/apimachinery';
 import { listObjects, listQuery, type ListOptions } from './objects.ts';
 import { collectionPath, type KubeObject, type ResourceRef } from './resource.ts';
 import { streamLines } from './stream.ts';
@@ -80,7 +80,7 @@ export async function followVersions(
       await pause(firstRetryMs, signal);
     } catch (error) {
       if (signal.aborted) return;
-      if (error instanceof StatusError && error.code === 410) {
+      if ((error instanceof StatusError && error.code === 410) || isTooLargeResourceVersion(error)) {
         version = '';
         continue;
       }

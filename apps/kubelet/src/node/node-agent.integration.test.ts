@@ -1,5 +1,6 @@
 import { nodes } from '@wherry/api';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { RestClient } from '@wherry/client';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { eventually } from '../../../../test/harness/wait.ts';
 import { NodeAgent } from './node-agent.ts';
@@ -146,4 +147,24 @@ test('a second host with the name of the node is reported in a condition, until 
   await stopCopy();
   await eventually(async () => expect(await ((nowMs += 121_000), duplicate())).toBeUndefined());
   await stopOriginal();
+});
+
+test('a node becomes Ready again when revisions go back', async () => {
+  const ahead = await startTestApiserver();
+  const behind = cluster.client.resource(nodes);
+  const node = { metadata: { name: 'moved' }, spec: {} };
+  const { metadata } = await behind.create(node);
+  const write = { type: 'put', key: '/filler', value: Buffer.alloc(1) } as const;
+  while ((await ahead.storage.currentRevision('linearizable')) < Number(metadata.resourceVersion))
+    await ahead.storage.txn({ compares: [], success: [write] });
+  await using client = new RestClient({ ...cluster.config, servers: [ahead.server.url, cluster.server.url] });
+  const observe = async () => ({ ...input, name: 'moved', network: undefined });
+  const rest = { client, log, labels: {}, taints: [], now: Date.now, observe };
+  const agent = new NodeAgent({ ...rest, checkEveryMs: 20, reportEveryMs: Infinity });
+  const done = new AbortController();
+  onTestFinished(() => done.abort());
+  await agent.register(done.signal);
+  await ahead.close();
+  void agent.run(done.signal);
+  await eventually(async () => (await behind.get('moved')).status?.conditions !== undefined);
 });

@@ -55,7 +55,6 @@ export class NodeAgent {
     for (;;) {
       try {
         const node = await this.#registerOnce(signal);
-        this.#storedVersion = 0n;
         this.#keep(node);
         return node;
       } catch (error) {
@@ -114,7 +113,9 @@ export class NodeAgent {
     const api = client.resource(nodes);
     // The stored status is read each time, because the control plane sets conditions to Unknown when it has lost
     // contact with the node.
-    this.#keep(await api.get(input.name, { resourceVersion: '0', signal }));
+    const cached = await api.get(input.name, { resourceVersion: '0', signal });
+    // An older version comes from a cache that lags behind, or from a restored store. A consistent read suits both.
+    this.#keep(versionOf(cached) < this.#storedVersion ? await api.get(input.name, { signal }) : cached);
     const nowMs = now();
     const own = { address: input.addresses[0] ?? '', bootId: input.host.info.bootID };
     this.#otherHost.observe(this.#stored, own, nowMs);
@@ -145,16 +146,15 @@ export class NodeAgent {
     this.#writtenAtMs = nowMs;
   }
 
-  /**
-   * Stores the status of the Node object for comparisons. Ignores a version that is older than the last write, which
-   * the apiserver's cache can return.
-   */
-  #keep({ metadata, status }: Node): void {
-    const version = BigInt(metadata.resourceVersion ?? '0');
-    if (version < this.#storedVersion) return;
-    this.#stored = status;
-    this.#storedVersion = version;
+  /** Stores the status of the Node object for comparisons. */
+  #keep(node: Node): void {
+    this.#stored = node.status;
+    this.#storedVersion = versionOf(node);
   }
+}
+
+function versionOf({ metadata }: Node): bigint {
+  return BigInt(metadata.resourceVersion ?? '0');
 }
 
 /**

@@ -16,3 +16,20 @@ test('a status that the apiserver rejects does not keep a pod from being removed
   writer.forget('u');
   expect(warnings).toEqual(['pod status not written']);
 });
+
+test('the status from the informer counts when revisions go back, but not while it lags behind a write', async () => {
+  const podAt = (resourceVersion: string, phase: 'Pending' | 'Running'): Pod => ({
+    metadata: { name: 'p', uid: 'u', resourceVersion },
+    spec: { containers: [] },
+    status: { phase },
+  });
+  const patch = async () => podAt('902', 'Running');
+  const writer = new StatusWriter({ resource: () => ({ patch }) } as unknown as RestClient, {} as Logger);
+  const pod = podAt('900', 'Pending');
+  writer.set(pod, { phase: 'Running' });
+  await writer.flush(pod);
+  writer.observe(podAt('901', 'Pending'));
+  expect(writer.stored(pod)?.phase).toBe('Running');
+  writer.observe(podAt('5', 'Pending'));
+  expect(writer.stored(pod)?.phase).toBe('Pending');
+});

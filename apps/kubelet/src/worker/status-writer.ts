@@ -40,9 +40,11 @@ export class StatusWriter {
   /** Called for each version of a pod from the informer. Its status is ignored if a later version is already known. */
   observe(pod: Pod): void {
     const entry = this.#entry(pod);
-    entry.pod = pod;
     const version = versionOf(pod);
-    if (version <= entry.storedVersion) return;
+    // The versions of an informer go back only if the store was replaced.
+    const hasGoneBack = version < versionOf(entry.pod);
+    entry.pod = pod;
+    if (version <= entry.storedVersion && !hasGoneBack) return;
     entry.stored = pod.status;
     entry.storedVersion = version;
   }

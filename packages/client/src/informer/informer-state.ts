@@ -1,7 +1,7 @@
 /**
  * State machine of an informer: list once, then watch from the resourceVersion of the list. A lost watch resumes from
- * the resourceVersion of the last event or bookmark. Only a 410 response, for a version that the server no longer has,
- * causes a new list.
+ * the resourceVersion of the last event or bookmark. Only a version that the server does not have causes a new list:
+ * one that is too old, or one from a store that has been replaced.
  */
 export type InformerState =
   | { readonly name: 'listing'; readonly resourceVersion: string; readonly failures: number }
@@ -28,7 +28,10 @@ export type InformerInput =
   | { readonly type: 'watchEnded'; readonly failure?: InformerFailure | undefined }
   | { readonly type: 'waited' };
 
-/** `expired` is a 410 response, `rejected` another 4xx response, `refused` a closed port, `unavailable` any other failure. */
+/**
+ * `expired` is a version that the server does not have, `rejected` another 4xx response, `refused` a closed port, and
+ * `unavailable` any other failure.
+ */
 export type InformerFailure = 'expired' | 'rejected' | 'refused' | 'unavailable';
 
 export interface InformerTiming {

@@ -171,3 +171,18 @@ test.each([1, 8])('reports a new uid at version %i as a deletion and an addition
   expect(log).toEqual(['add a@1', 'delete a@1', `add a@${version}`]);
   expect(updates).toEqual(['old', 'new']);
 });
+
+test('lists the newest objects when revisions go back', async () => {
+  const details = { causes: [{ reason: 'ResourceVersionTooLarge' }], retryAfterSeconds: 1 };
+  const tooLarge = { kind: 'Status', status: 'Failure', reason: 'Timeout', code: 504, details };
+  const lists = [list(900, [configMap('a', 900), configMap('b', 800)]), list(7, [configMap('a', 5)])];
+  await using server = await startFakeServer(scripted(lists, [(response) => sendJson(response, 504, tooLarge)]));
+  await using client = new RestClient(server.config);
+  const informer = new Informer(client, configMaps);
+  const log = record(informer);
+  const stop = new AbortController();
+  const running = informer.run(stop.signal);
+  await eventually(() => informer.lastResourceVersion === '7').finally(() => stop.abort());
+  await running;
+  expect(log.slice(2)).toEqual(['update a@900 a@5', 'delete b@800']);
+});

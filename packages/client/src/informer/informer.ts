@@ -1,5 +1,5 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
-import { isExpired, StatusError, type KubeObject, type WatchEvent } from '@wherry/apimachinery';
+import { isExpired, isTooLargeResourceVersion, StatusError, type KubeObject, type WatchEvent } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import { tracing, type TraceHeaders } from '@wherry/basics';
 import { deadline } from '../deadline.ts';
@@ -273,7 +273,7 @@ export class Informer<T extends KubeObject> {
 
   #classify(error: unknown): InformerFailure {
     this.#lastError = error;
-    if (isExpired(error)) return 'expired';
+    if (isExpired(error) || isTooLargeResourceVersion(error)) return 'expired';
     if (error instanceof StatusError && error.code >= 400 && error.code < 500 && error.code !== 429) return 'rejected';
     return error instanceof ConnectionError && error.code === 'ECONNREFUSED' ? 'refused' : 'unavailable';
   }

@@ -22,6 +22,7 @@ export class VolumesInUse {
   readonly #options: VolumesInUseOptions;
   readonly #queue = new TaskQueue();
   #node: Node | undefined;
+  #followedVersion = 0n;
   /** The list in a write whose outcome is not known yet. */
   #sent: readonly string[] | undefined;
 
@@ -39,6 +40,9 @@ export class VolumesInUse {
 
   /** Receives the Node from the informer. */
   follow(node: Node): void {
+    // The versions of an informer go back only if the store was replaced.
+    if (versionOf(node) < this.#followedVersion) this.#node = undefined;
+    this.#followedVersion = versionOf(node);
     if (this.#keep(node)) this.#options.changed();
     this.update();
   }

@@ -1,0 +1,18 @@
+import type { Node, Pod } from '@wherry/api';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../test/harness/wait.ts';
+import { startScheduler } from './testing/scheduler-fixture.ts';
+
+test('a pod that loses its node when revisions go back is scheduled again', async () => {
+  await using fixture = await startScheduler({}, '/');
+  const { scheduler } = fixture;
+  const node: Node = { metadata: { name: 'n' }, spec: {}, status: { allocatable: { pods: '1' } } };
+  scheduler.setNode(undefined, node);
+  const spec = { schedulerName: 'default-scheduler', containers: [] };
+  const pod: Pod = { metadata: { name: 'web', namespace: 'default', uid: 'u' }, spec };
+  const bound = { ...pod, spec: { ...spec, nodeName: await fixture.outcomeOf(pod) } };
+  scheduler.setPod(pod, bound);
+  expect([bound.spec.nodeName, scheduler.state.isAssumed('default/web')]).toEqual(['n', false]);
+  scheduler.setPod(bound, pod);
+  await eventually(() => scheduler.state.isAssumed('default/web'));
+});

@@ -1,4 +1,5 @@
 import type { RequestListener } from 'node:http';
+import type { StoreIdentity } from '@wherry/apimachinery';
 import type { Health, Logger } from '@wherry/daemon';
 import type { Storage } from '@wherry/store';
 import type { Registry as MetricsRegistry } from 'prom-client';
@@ -21,6 +22,8 @@ export interface ApiserverOptions {
   storeReachable?: ((listener: (reachable: boolean) => void) => void) | undefined;
   /** Returns whether the leader of the embedded store is in this process. Undefined with an external etcd. */
   isStoreLeader?: (() => boolean) | undefined;
+  /** Describes the embedded store to clients. Undefined with an external etcd. */
+  storeIdentity?: (() => StoreIdentity) | undefined;
   bindAddress: string;
   /** 0 chooses a free port. */
   securePort: number;

@@ -108,6 +108,7 @@ export function createRequestHandlers(given: RequestHandlerOptions): RequestHand
     tracer,
     revisionTimestamps: registry.revisionTimestamps,
     eraser,
+    storeIdentity: options.storeIdentity,
     waitForNewDefinitions: options.waitForNewDefinitions ?? false,
   });
   return { app, streaming, aggregator, tracer, idle: (waitMs) => waitForAnswers(unanswered, waitMs) };

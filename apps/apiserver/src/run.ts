@@ -16,6 +16,7 @@ import { addEtcdChecks } from './storage/external-etcd.ts';
 import { addStoreChecks, LeaderWatch, waitForLeader } from './storage/leader-watch.ts';
 import { addStoreMetrics } from './storage/metrics.ts';
 import { openStorage } from './storage/open.ts';
+import { openStoreIdentity } from './storage/store-identity.ts';
 
 type ApiserverContext = DaemonContext<typeof apiserverFlags>;
 
@@ -81,6 +82,7 @@ export async function runApiserver(context: ApiserverContext, start: Start = sta
     log,
     health,
     isStoreLeader: member && (() => member.stats().isLeader),
+    storeIdentity: member && (await openStoreIdentity(member, flags.dataDir, log)),
     storeReachable: leaders && ((listener) => leaders.onReachable(listener)),
     metrics,
   });

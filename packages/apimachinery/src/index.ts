@@ -46,3 +46,4 @@ export * from './status.ts';
 export { createStrategicPatch, createThreeWayPatch } from './patch/three-way-patch.ts';
 export { strategicMergePatch } from './patch/strategic-merge-patch.ts';
 export { runAtOnce, type Steps } from './steps.ts';
+export type { StoreIdentity } from './store-identity.ts';

@@ -76,8 +76,8 @@ export type {
   StreamResponse,
   UpgradeOptions,
 } from './rest/request.ts';
-export { readClusterUid, readMetadata } from './rest/cluster-uid.ts';
-export { RestClient, type RestClientOptions, type ServerReader } from './rest/rest-client.ts';
+export { readClusterUid, readMetadata, readStoreIdentity } from './rest/cluster-uid.ts';
+export { RestClient, type RestClientOptions, type AskOtherServers, type ServerReader } from './rest/rest-client.ts';
 export {
   ConnectionError,
   type Transport,

@@ -1,4 +1,4 @@
-import { methodNotAllowed, noSuchPath } from '@wherry/apimachinery';
+import { methodNotAllowed, noSuchPath, type StoreIdentity } from '@wherry/apimachinery';
 import { readVersionInfo, type Health } from '@wherry/daemon';
 import { toJwk } from '@wherry/pki/jwt';
 import type { ServiceAccountKeys } from '../access/authentication/service-account-keys.ts';
@@ -33,6 +33,7 @@ export interface RouteOptions {
   tracer: Tracer;
   revisionTimestamps: RevisionTimestamps;
   eraser: HistoryEraser;
+  storeIdentity: (() => StoreIdentity) | undefined;
   waitForNewDefinitions: boolean;
 }
 
@@ -60,7 +61,7 @@ export function addRoutes(app: App, options: RouteOptions): void {
     const page = { path: context.info.path, accept: context.headers.accept, paths: debuggingPaths };
     return onlyForGet(context, await health.zPages?.answer(page));
   });
-  add(['/version', '/version/'], async (context) => onlyForGet(context, jsonAnswer(200, await readVersionInfo())));
+  add(['/version', '/version/'], async (context) => onlyForGet(context, await answerVersion(context, options)));
   add(['/metrics'], () => options.metrics());
   add(['/metrics/slis'], () => health.metrics());
   add([tracePath], (context) => tracer.answer(context));
@@ -99,6 +100,12 @@ async function answerApi(context: RequestContext, options: RouteOptions): Promis
     return onlyForGet(context, await options.discovery.answer(context, options.advertised()));
   if (options.waitForNewDefinitions) await waitForNewDefinition(context, options.registry);
   return route(context, options.registry, options.subresources);
+}
+
+/** The store is described on this path because every daemon may read it, and other apiservers ignore the parameter. */
+async function answerVersion({ query, user }: RequestContext, { storeIdentity }: RouteOptions): Promise<Answer> {
+  const showsStore = query.get('store') === 'true' && user.groups.includes('system:authenticated');
+  return jsonAnswer(200, { ...(await readVersionInfo()), store: showsStore ? storeIdentity?.() : undefined });
 }
 
 function onlyForGet(context: RequestContext, answer: Answer | undefined): Answer | undefined {

@@ -1,12 +1,17 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, mkdtemp, rm, utimes } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { namespaces, nodes, pods, services } from '@wherry/api';
+import type { StoreIdentity } from '@wherry/apimachinery';
 import { runProgram } from '@wherry/basics';
-import { RestClient, type ServerReader } from '@wherry/client';
+import { type AskOtherServers, RestClient, type ServerReader } from '@wherry/client';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import {
+  copyClusterUid,
+  startTestApiserver,
+  type TestApiserver,
+} from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import type { RuntimeStatus } from '../runtime/container-runtime.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 
@@ -42,8 +47,12 @@ async function startKubelet(apiservers: TestApiserver[], hidesNamespace = false)
     log,
     hasSeveralServers: servers.length > 1,
   });
-  const verifyServer = (get: ServerReader, server: string) =>
-    identity.verify((path, query) => get(path, hidesNamespace && path.endsWith('/namespaces') ? {} : query), server);
+  const verifyServer = (get: ServerReader, server: string, askOthers: AskOtherServers) =>
+    identity.verify(
+      (path, query) => get(path, hidesNamespace && path.endsWith('/namespaces') ? {} : query),
+      server,
+      askOthers,
+    );
   const config = await own.configFor(`system:node:${nodeName}`, ['system:nodes']);
   const client = new RestClient({ ...config, servers }, { verifyServer });
   onTestFinished(() => client.close());
@@ -144,4 +153,77 @@ test('a kubelet may list no other namespace than kube-system', async () => {
   expect((await api.list({ fieldSelector: 'metadata.name=kube-system' })).items).toHaveLength(1);
   for (const fieldSelector of [undefined, 'metadata.name=default', 'metadata.name!=kube-system'])
     await expect(api.list({ fieldSelector })).rejects.toMatchObject({ code: 403 });
+});
+
+describe('with two stores of one cluster', () => {
+  const storeOn = (id: string, addresses: string[]): StoreIdentity => {
+    const members = addresses.map((address) => ({ name: address, address }));
+    return { id, address: addresses[0]!, members, hasLeader: true, ageMs: 3_600_000 };
+  };
+  const split = 'belongs to another store';
+  let original: TestApiserver;
+  let restored: TestApiserver;
+  let originalStore: StoreIdentity;
+  let restoredStore: StoreIdentity;
+
+  beforeAll(async () => {
+    original = await startTestApiserver({ storeIdentity: () => originalStore });
+    restored = await startTestApiserver({ storeIdentity: () => restoredStore });
+    await copyClusterUid(original, restored);
+    return () => Promise.all([original.close(), restored.close()]);
+  });
+  beforeEach(() => {
+    originalStore = storeOn('a', ['two', 'one', 'three']);
+    restoredStore = storeOn('b', ['one']);
+  });
+
+  const serverAfterStart = async (): Promise<string[]> =>
+    (await startKubelet([restored, original])).client.trustedServers(new AbortController().signal);
+
+  test('a kubelet that restarts stays with its store while that has a leader', async () => {
+    await startKubelet([original]);
+    expect(await serverAfterStart()).toEqual([original.server.url]);
+    originalStore = { ...originalStore, hasLeader: false };
+    expect(await serverAfterStart()).toEqual([restored.server.url]);
+  });
+
+  test('a kubelet refuses a store that ran beside its own, until a new member answers', async () => {
+    const { identity, reconnectTo } = await startKubelet([original]);
+    await identity.noteWrite();
+    expect(await reconnectTo(restored)).toContain(split);
+    expect(identity.problem).toContain('the cluster is split');
+    expect((await startKubelet([restored])).outcome).toContain(split);
+    restoredStore = { ...storeOn('b', ['two', 'one']), ageMs: 0 };
+    expect(await reconnectTo(restored)).toBe('accepted');
+    expect(identity.problem).toBeUndefined();
+  });
+
+  test('a kubelet follows a restore, and refuses the old store if that returns', async () => {
+    await (await startKubelet([original])).identity.noteWrite();
+    restoredStore = { ...restoredStore, ageMs: 0 };
+    const { identity, outcome } = await startKubelet([restored]);
+    expect(outcome).toBe('accepted');
+    await identity.noteWrite();
+    expect((await startKubelet([original])).outcome).toContain(split);
+  });
+
+  test('a kubelet follows a store that has replaced its own on the same hosts', async () => {
+    await (await startKubelet([restored])).identity.noteWrite();
+    originalStore = storeOn('a', ['one']);
+    expect((await startKubelet([original])).outcome).toBe('accepted');
+  });
+
+  test('a kubelet with the record of an older version chooses the store that has its pods', async () => {
+    const { uid } = (await original.client.resource(namespaces).get('kube-system')).metadata;
+    await writeFile(join(rootDir, 'cluster-identity.json'), JSON.stringify({ version: 1, uid }));
+    const spec = { nodeName, containers: [{ name: 'app', image: 'app' }] };
+    const pod = await original.client.resource(pods).create({ metadata: { name: 'web', namespace: 'default' }, spec });
+    await addLocalPod(pod.metadata.uid);
+    expect(await serverAfterStart()).toEqual([original.server.url]);
+  });
+
+  test('anonymous clients do not see the members of the store', async () => {
+    await using client = new RestClient({ servers: [original.server.url], ca: original.config.ca });
+    expect(await client.request({ method: 'GET', path: '/version?store=true' })).not.toHaveProperty('store');
+  });
 });

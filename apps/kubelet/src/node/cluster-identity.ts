@@ -1,12 +1,19 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Pod } from '@wherry/api';
-import type { KubeList } from '@wherry/apimachinery';
+import type { KubeList, StoreIdentity } from '@wherry/apimachinery';
 import { shellWord, writeFileAtomically } from '@wherry/basics';
-import { readClusterUid, readMetadata, type ServerReader } from '@wherry/client';
+import {
+  type AskOtherServers,
+  readClusterUid,
+  readMetadata,
+  readStoreIdentity,
+  type ServerReader,
+} from '@wherry/client';
 import { ignoreMissing, readRecord } from '../files.ts';
 import type { Logger } from '../logger.ts';
 import { inspectAll, type RuntimeReader } from '../runtime/inspect-all.ts';
+import { isSuccessor, type OwnStore } from './own-store.ts';
 
 export interface ClusterIdentityOptions {
   readonly rootDir: string;
@@ -23,7 +30,11 @@ interface IdentityRecord {
   readonly uid?: string | undefined;
   /** The uid of the Service default/kubernetes. A different one proves nothing, because the Service can be deleted. */
   readonly serviceUid?: string | undefined;
+  readonly store?: OwnStore | undefined;
 }
+
+/** The time of the last write to the store is saved only this often, to spare the disk. */
+const saveEveryMs = 60_000;
 
 /** The form of the uids that an apiserver assigns. Those of static pods have no dashes. */
 const apiUid = /^[0-9a-f]{8}-[0-9a-f-]{27}$/;
@@ -31,15 +42,18 @@ const apiUid = /^[0-9a-f]{8}-[0-9a-f-]{27}$/;
 /**
  * Keeps the kubelet away from the apiservers of other clusters. A control plane that has lost its store still has the
  * certificates of this node's cluster, and its empty list of pods would make the kubelet remove all pods and their data.
+ * A backup that is restored beside the running cluster would do the same to the newer pods.
  *
  * @example
- * const client = new RestClient(config, { verifyServer: (get, server) => identity.verify(get, server) });
+ * const client = new RestClient(config, { verifyServer: (...server) => identity.verify(...server) });
  */
 export class ClusterIdentity {
   readonly #options: ClusterIdentityOptions;
   readonly #path: string;
   #own: IdentityRecord | undefined;
-  #isSaved = true;
+  #saved: IdentityRecord | undefined;
+  #saving = Promise.resolve();
+  #notedAtMs = 0;
   #hasConnected = false;
   /** The messages about the servers that were refused since the last accepted connection, by server. */
   readonly #refusals = new Map<string, string>();
@@ -51,7 +65,8 @@ export class ClusterIdentity {
 
   static async open(options: ClusterIdentityOptions): Promise<ClusterIdentity> {
     const identity = new ClusterIdentity(options);
-    identity.#own = await readRecord<IdentityRecord>(identity.#path, ({ version }) => version === 1, options.log);
+    identity.#own = await readRecord<IdentityRecord>(identity.#path, isValidRecord, options.log);
+    identity.#saved = identity.#own;
     return identity;
   }
 
@@ -61,20 +76,47 @@ export class ClusterIdentity {
   }
 
   /** @throws {Error} if the server belongs to another cluster, or does not answer */
-  async verify(get: ServerReader, server: string): Promise<void> {
-    const [uid, service] = await Promise.all([
+  async verify(get: ServerReader, server: string, askOthers: AskOtherServers): Promise<void> {
+    const [uid, service, store] = await Promise.all([
       readClusterUid(get),
       readMetadata(get, '/api/v1/namespaces/default/services', 'kubernetes'),
+      readStoreIdentity(get),
     ]);
     const found: IdentityRecord = { version: 1, uid, serviceUid: service?.uid };
     if (!(await this.#accepts(found, get))) {
       this.#report(server, found);
       throw new Error('the apiserver belongs to another cluster');
     }
+    const isKnownCluster = isSameCluster(this.#own, found) !== false;
+    if (store !== undefined && isKnownCluster && !(await this.#acceptsStore(store, get, askOthers))) {
+      this.#reportSplit(server);
+      await this.#save();
+      throw new Error('the apiserver belongs to another store of this cluster');
+    }
     if (this.#refusals.size > 0) this.#options.log.info({ server }, 'own cluster found again');
     this.#refusals.clear();
     this.#hasConnected = true;
-    await this.#record(found);
+    await this.#record(found, store);
+  }
+
+  /** Records that the store of this node has accepted a write. Never rejects. */
+  async noteWrite(): Promise<void> {
+    if (this.#own?.store === undefined) return;
+    const writtenAtMs = Date.now();
+    this.#own = { ...this.#own, store: { ...this.#own.store, writtenAtMs } };
+    if (Math.abs(writtenAtMs - this.#notedAtMs) < saveEveryMs) return;
+    this.#notedAtMs = writtenAtMs;
+    await this.#save();
+  }
+
+  async #acceptsStore(found: StoreIdentity, get: ServerReader, askOthers: AskOtherServers): Promise<boolean> {
+    const own = this.#own?.store;
+    if (own === undefined) return !(await hasOtherStoreMorePods(this.#options, found, get, askOthers));
+    if (own.id === found.id) return true;
+    // The age of the store refers to this time, and the other servers may be slow.
+    const nowMs = Date.now();
+    const others = (await askOthers(readStoreIdentity)).filter((store) => store !== undefined);
+    return isSuccessor(own, found, others, nowMs);
   }
 
   async #accepts(found: IdentityRecord, get: ServerReader): Promise<boolean> {
@@ -87,24 +129,35 @@ export class ClusterIdentity {
     return isSame ?? (await knowsNode(get, this.#options.nodeName, pods));
   }
 
-  /** A full disk must not keep the kubelet from its cluster, so a failed write is only repeated at the next connection. */
-  async #record(found: IdentityRecord): Promise<void> {
+  async #record(found: IdentityRecord, store: StoreIdentity | undefined): Promise<void> {
     const kept = isSameCluster(this.#own, found) ? this.#own : undefined;
-    const own: IdentityRecord = {
+    const isSameStore = store === undefined || store.id === kept?.store?.id;
+    const writtenAtMs = isSameStore ? kept?.store?.writtenAtMs : undefined;
+    this.#own = {
       version: 1,
       uid: found.uid ?? kept?.uid,
       serviceUid: found.serviceUid ?? kept?.serviceUid,
+      store: store === undefined ? kept?.store : { id: store.id, members: store.members, writtenAtMs },
     };
-    if (this.#isSaved && JSON.stringify(own) === JSON.stringify(this.#own)) return;
-    this.#own = own;
-    this.#isSaved = false;
-    try {
-      await writeFileAtomically(this.#path, `${JSON.stringify(own)}\n`);
-      this.#isSaved = true;
-      this.#options.log.info({ path: this.#path, cluster: own.uid }, 'cluster recorded');
-    } catch (err) {
-      this.#options.log.warn({ path: this.#path, err }, 'cluster not recorded');
-    }
+    await this.#save();
+    if (kept !== undefined && isSameStore) return;
+    this.#notedAtMs = 0;
+    this.#options.log.info({ path: this.#path, cluster: found.uid, store: store?.id }, 'cluster recorded');
+  }
+
+  /** A full disk must not keep the kubelet from its cluster, so a failed write is only repeated with the next one. */
+  #save(): Promise<void> {
+    this.#saving = this.#saving.then(async () => {
+      const own = this.#own;
+      if (JSON.stringify(own) === JSON.stringify(this.#saved)) return;
+      try {
+        await writeFileAtomically(this.#path, `${JSON.stringify(own)}\n`);
+        this.#saved = own;
+      } catch (err) {
+        this.#options.log.warn({ path: this.#path, err }, 'cluster not recorded');
+      }
+    });
+    return this.#saving;
   }
 
   #report(server: string, { version, uid, serviceUid }: IdentityRecord): void {
@@ -114,10 +167,25 @@ export class ClusterIdentity {
       'Give that control plane its data directory back, or restore a backup there. To move this node to the other ' +
       'cluster instead, which deletes its pods and their emptyDirs, run this and then "wherry restart": ' +
       `echo ${shellWord(record)} > ${shellWord(this.#path)}`;
+    this.#refuse(server, reason);
+  }
+
+  #reportSplit(server: string): void {
+    const reason =
+      `the cluster is split: ${server} serves another store than the one of this node, so the kubelet keeps its ` +
+      'pods and waits. "wherry status" shows the ways out';
+    this.#refuse(server, reason);
+  }
+
+  #refuse(server: string, reason: string): void {
     if (this.#refusals.get(server) !== reason)
       this.#options.log.error({ server, cluster: this.#own?.uid, reason }, 'apiserver belongs to another cluster');
     this.#refusals.set(server, reason);
   }
+}
+
+function isValidRecord({ version, store }: IdentityRecord): boolean {
+  return version === 1 && (store === undefined || Array.isArray(store.members));
 }
 
 /** Returns undefined if the records prove neither answer. */
@@ -139,10 +207,33 @@ async function findLocalPods({ rootDir, runtime }: ClusterIdentityOptions): Prom
 
 /** Reports whether a cluster has one of the local pods, or a Node object that is old enough to have had them. */
 async function knowsNode(get: ServerReader, nodeName: string, pods: ReadonlyMap<string, number>): Promise<boolean> {
-  const query = { fieldSelector: `spec.nodeName=${nodeName}`, resourceVersion: '0' };
-  const { items } = await get<KubeList<Pod>>('/api/v1/pods', query);
-  if (items.some(({ metadata }) => pods.has(metadata.uid ?? ''))) return true;
+  if ((await countKnownPods(get, nodeName, pods)) > 0) return true;
   const node = await readMetadata(get, '/api/v1/nodes', nodeName);
   if (node === undefined) return false;
   return pods.size === 0 || Date.parse(node.creationTimestamp ?? '') <= Math.max(...pods.values());
+}
+
+/** Without a record of its store, a node belongs to the one that has most of its pods. */
+async function hasOtherStoreMorePods(
+  options: ClusterIdentityOptions,
+  found: StoreIdentity,
+  get: ServerReader,
+  askOthers: AskOtherServers,
+): Promise<boolean> {
+  if (!options.hasSeveralServers) return false;
+  const pods = await findLocalPods(options);
+  const known = await countKnownPods(get, options.nodeName, pods);
+  if (known === pods.size) return false;
+  const answers = await askOthers(async (other) => {
+    const store = await readStoreIdentity(other);
+    if (store?.hasLeader !== true || store.id === found.id) return false;
+    return (await countKnownPods(other, options.nodeName, pods)) > known;
+  });
+  return answers.includes(true);
+}
+
+async function countKnownPods(get: ServerReader, nodeName: string, pods: ReadonlyMap<string, number>): Promise<number> {
+  const query = { fieldSelector: `spec.nodeName=${nodeName}`, resourceVersion: '0' };
+  const { items } = await get<KubeList<Pod>>('/api/v1/pods', query);
+  return items.filter(({ metadata }) => pods.has(metadata.uid ?? '')).length;
 }

@@ -245,9 +245,14 @@ async function openClient(
   const identity = await ClusterIdentity.open({ rootDir, nodeName, runtime, hasSeveralServers, log });
   // A restart would not bring the cluster back.
   health.addCheck('cluster', () => identity.problem ?? true, { live: false });
+  const count = requestMetrics(metrics);
   return new RestClient(config, {
-    observe: requestMetrics(metrics),
-    verifyServer: (get, server) => identity.verify(get, server),
+    observe(method, code, ...rest) {
+      count(method, code, ...rest);
+      // The renewal of the Lease is such a request.
+      if (method === 'PUT' && code === 200) void identity.noteWrite();
+    },
+    verifyServer: (...server) => identity.verify(...server),
   });
 }
 

@@ -1,5 +1,11 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
-import { isExpired, isTooLargeResourceVersion, StatusError, type KubeObject, type WatchEvent } from '@wherry/apimachinery';
+import {
+  isExpired,
+  isTooLargeResourceVersion,
+  StatusError,
+  type KubeObject,
+  type WatchEvent,
+} from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import { tracing, type TraceHeaders } from '@wherry/basics';
 import { deadline } from '../deadline.ts';

@@ -1,4 +1,4 @@
-import { type KubeList, type KubeObject, StatusError } from '@wherry/apimachinery';
+import { type KubeList, type KubeObject, StatusError, type StoreIdentity } from '@wherry/apimachinery';
 import type { ServerReader } from './rest-client.ts';
 
 /**
@@ -11,6 +11,16 @@ export async function readClusterUid(get: ServerReader): Promise<string | undefi
     const namespace = await readMetadata(get, '/api/v1/namespaces', 'kube-system');
     if (namespace === undefined) throw new Error('the namespace kube-system does not exist yet');
     return namespace.uid;
+  } catch (error) {
+    if (error instanceof StatusError && error.code === 403) return undefined;
+    throw error;
+  }
+}
+
+/** Returns undefined for an apiserver with an external etcd, for upstream's, and for older ones of Wherry. */
+export async function readStoreIdentity(get: ServerReader): Promise<StoreIdentity | undefined> {
+  try {
+    return (await get<{ store?: StoreIdentity }>('/version', { store: 'true' })).store;
   } catch (error) {
     if (error instanceof StatusError && error.code === 403) return undefined;
     throw error;

@@ -17,6 +17,7 @@ import type {
   UpgradeOptions,
 } from './request.ts';
 import { ResourceClient } from './resource-client.ts';
+import { defaultLiveness } from '../transport/http2-transport.ts';
 import { readableBody } from '../transport/readable-body.ts';
 import { responseError } from '../transport/response-error.ts';
 import { ServerPool, type Connect } from '../transport/server-pool.ts';
@@ -41,12 +42,18 @@ export interface RestClientOptions {
    * Called for each new connection, before any other request uses it. If it rejects, the server counts as unreachable.
    * @param get reads a path through the new connection
    */
-  readonly verifyServer?: ((get: ServerReader, server: string) => Promise<void>) | undefined;
+  readonly verifyServer?:
+    | ((get: ServerReader, server: string, askOthers: AskOtherServers) => Promise<void>)
+    | undefined;
 }
 
 /** Returns the parsed response of one server. @throws {StatusError | ConnectionError} */
 export type ServerReader = <T>(path: string, query?: Query) => Promise<T>;
 
+/** Reads from each of the client's other servers. Returns the results of those that have answered. */
+export type AskOtherServers = <T>(read: (get: ServerReader) => Promise<T>) => Promise<T[]>;
+
+const otherServerTiming = { connectTimeoutMs: 3_000, liveness: defaultLiveness };
 const requestTimeoutMs = 60_000;
 const verificationTimeoutMs = 10_000;
 const maxRetriesAfterDelay = 5;
@@ -212,13 +219,42 @@ export class RestClient implements RequestSender, AsyncDisposable {
   /** Parses the certificates of a configuration, and returns the function that connects with them. */
   #prepareIdentity(config: ClientConfig): Connect {
     const { connect: ownConnect } = config;
-    if (ownConnect !== undefined) return async (server) => this.#verify(await ownConnect(), server);
+    if (ownConnect !== undefined) return this.#verifying(async () => ownConnect());
     const tls = (this.#tls = tlsIdentity(config));
-    return async (server, timing) => this.#verify(await connect(server, tls, timing), server);
+    return this.#verifying((server, timing) => connect(server, tls, timing));
   }
 
-  async #verify(transport: Transport, server: URL): Promise<Transport> {
-    const get = async <T>(path: string, query?: Query): Promise<T> => {
+  #verifying(open: Connect): Connect {
+    return async (server, timing) => {
+      const transport = await open(server, timing);
+      const askOthers: AskOtherServers = (read) => this.#askOthers(server, open, read);
+      try {
+        await this.#verifyServer?.(this.#readerOf(transport, server), baseUrl(server), askOthers);
+        return transport;
+      } catch (cause) {
+        transport.close();
+        // The callers must not take a status such as NotFound for the response to their own request.
+        throw new ConnectionError(server.origin, `${server.origin}: ${(cause as Error).message}`, {
+          sent: false,
+          cause,
+        });
+      }
+    };
+  }
+
+  async #askOthers<T>(except: URL, open: Connect, read: (get: ServerReader) => Promise<T>): Promise<T[]> {
+    const others = this.#pool.servers.filter(({ href }) => href !== except.href);
+    const results = await Promise.allSettled(
+      others.map(async (server) => {
+        const transport = await open(server, otherServerTiming);
+        return await read(this.#readerOf(transport, server)).finally(() => transport.close());
+      }),
+    );
+    return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  }
+
+  #readerOf(transport: Transport, server: URL): ServerReader {
+    return async <T>(path: string, query?: Query): Promise<T> => {
       const headers = { ...(await this.#credentials.headers()), accept: 'application/json' };
       const signal = AbortSignal.timeout(verificationTimeoutMs);
       const response = await transport.request({
@@ -231,14 +267,6 @@ export class RestClient implements RequestSender, AsyncDisposable {
       if (response.status >= 400) throw toResponseError(response, body);
       return parseRoundedJson(body.toString('utf8')) as T;
     };
-    try {
-      await this.#verifyServer?.(get, baseUrl(server));
-      return transport;
-    } catch (cause) {
-      transport.close();
-      // The callers must not take a status such as NotFound for the response to their own request.
-      throw new ConnectionError(server.origin, `${server.origin}: ${(cause as Error).message}`, { sent: false, cause });
-    }
   }
 
   /** Opens a separate connection to the current server, or to the next one if the current server is unreachable. */

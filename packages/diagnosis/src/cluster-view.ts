@@ -114,7 +114,7 @@ export class ClusterView {
 
   /** Returns the time since a timestamp, or 0 without one. */
   ageMs(time: string | undefined): number {
-    return time === undefined ? 0 : this.snapshot.nowMs - Date.parse(time);
+    return time === undefined ? 0 : Math.max(0, this.snapshot.nowMs - Date.parse(time));
   }
 
   #add(object: KubeObject): void {

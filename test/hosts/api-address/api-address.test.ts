@@ -150,7 +150,7 @@ describe.each([
       const restore = ['restore', file, `--container-runtime-endpoint=${worker.runtimeEndpoint}`];
       await cluster.first.wherryOk(['backup', file]);
       await worker.wherryOk(['reset', '--force']);
-      expect(await worker.wherryFails(restore)).toContain(`${address} is in use`);
+      expect(await worker.wherryFails(restore)).toContain('other control planes still run');
       await cluster.first.reboot(async () => undefined);
       await worker.wherryOk(restore);
       await eventually(() => kubectl('get', 'service', 'web'));

@@ -27,6 +27,8 @@ export interface Host {
   hostBackup?: HostBackup | undefined;
   /** Initial configuration of the host's store member, which its apiserver needs at every start. */
   store?: { initialCluster: string[]; state: 'new' | 'existing' } | undefined;
+  /** Only after a restore or recovery on this host: its time, and the URLs at which the old cluster may still run. */
+  replacedStore?: { atMs: number; servers: string[] } | undefined;
   /** Only in a cluster of `wherry up`: the number of its control planes, which all listen on the loopback address. */
   localControlPlanes?: number | undefined;
   /** Whether `init` or `join` has finished. If not, the command can be run again. */

@@ -35,6 +35,7 @@ export async function checkMembers(pki: string, members: readonly EtcdMember[]):
       if (endpoint === '') return { known, problem: 'not started' };
       try {
         const status = await etcd.call(maintenanceService.status, {}, endpoint);
+        if (status.header?.memberId !== id) return { known, problem: 'its host runs another store' };
         const problem = status.errors.length > 0 ? status.errors.join('; ') : undefined;
         return { known, status, leader: status.leader === id, problem };
       } catch (error) {

@@ -33,6 +33,8 @@ export interface EtcdConnectionFlagValues {
 /** Options of the client. Missing ones have the defaults of the connection flags. */
 export type EtcdClientOptions = Partial<EtcdConnectionFlagValues> & {
   readonly pki?: string;
+  /** Certificates to use instead of files. */
+  readonly tls?: { ca: Buffer; key: Buffer; cert: Buffer };
   readonly keepaliveMs?: number;
 };
 
@@ -67,7 +69,7 @@ export class EtcdClient implements Disposable {
     this.endpoints = options.endpoints?.length ? options.endpoints.map(parseEndpointUrl) : defaultEndpoints(paths);
     this.#timeoutMs = options['command-timeout'] ?? storeTimeoutMs;
     this.#keepaliveMs = options.keepaliveMs ?? keepaliveMs;
-    this.#tls = {
+    this.#tls = options.tls ?? {
       ca: readFileOrFail(options.cacert || join(pki, 'ca.crt')),
       cert: readFileOrFail(options.cert || join(pki, 'healthcheck-client.crt')),
       key: readFileOrFail(options.key || join(pki, 'healthcheck-client.key')),
@@ -134,7 +136,7 @@ export class EtcdClient implements Disposable {
       if (state !== connectivityState.IDLE && state !== connectivityState.CONNECTING) return;
       await new Promise<void>((resolve, reject) => {
         channel.watchConnectivityState(state, deadline, (late) => {
-          if (late) reject(new CliError(`${endpoint}: ${timeoutMessage}`));
+          if (late) reject(new StoreUnavailableError(`${endpoint}: ${timeoutMessage}`));
           else resolve();
         });
       });

@@ -26,6 +26,12 @@ Start or connect these control planes. If they are lost for good:
   make it a cluster again:     ${commandFor(paths, 'recover')}`;
 }
 
+/** Returns the way out for a host beside a control plane that works at `address`. */
+export function livingMajorityProblem(paths: ClusterPaths, address: string): string {
+  const copy = commandFor(paths, `recover --from=${shellWord(address)}`);
+  return `a majority answers, so the cluster needs no recovery. If the store of this host does not work, replace it:\n  ${copy}`;
+}
+
 /** Returns the reason why the member at `ownEndpoint` must not become a cluster of its own, if there is one. */
 export function recoveryRefusal(
   paths: ClusterPaths,
@@ -35,10 +41,7 @@ export function recoveryRefusal(
   const own = members.find(({ endpoint }) => endpoint === ownEndpoint);
   const others = members.filter((member) => member !== own && answers(member));
   const working = others.find(({ hasLeader }) => hasLeader === true);
-  if (working !== undefined) {
-    const copy = commandFor(paths, `recover --from=${shellWord(hostOfUrl(new URL(working.endpoint)))}`);
-    return `a majority answers, so the cluster needs no recovery. If the store of this host does not work, replace it:\n  ${copy}`;
-  }
+  if (working !== undefined) return livingMajorityProblem(paths, hostOfUrl(new URL(working.endpoint)));
   if (members.length === 1 || hasMajority(members, (member) => member === own || answers(member)))
     return `the store has a majority with this host, so it needs no recovery. If its apiserver is stopped, start it:\n  ${commandFor(paths, 'restart')}`;
   const ahead = others.filter(({ lag = 0 }) => lag < (own?.lag ?? Infinity));

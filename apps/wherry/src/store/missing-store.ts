@@ -32,3 +32,12 @@ export function missingStoreProblem(
   restore a backup:                          ${command('restore --in-place FILE')}
   give up the cluster on this host:          ${command(remove)}`;
 }
+
+/** Returns the ways out for a control plane that has lost its store, while the cluster works at `address`. */
+export function missingMemberProblem(paths: ClusterPaths, address: string): string {
+  const folder = apiserverDataFolder(paths, { name: 'apiserver' });
+  return `this control plane has had a store, but ${shellWord(folder)} contains none. The others still work. Choose one:
+  mount its disk, and start the daemons:     ${commandFor(paths, 'restart')}
+  copy the data from another control plane:  ${commandFor(paths, `recover --from=${shellWord(address)}`)}
+  give up the cluster on this host:          ${commandFor(paths, 'reset')}`;
+}

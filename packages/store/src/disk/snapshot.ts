@@ -90,6 +90,19 @@ export async function readOldestValue(chunks: AsyncIterable<Uint8Array>, key: st
   }
 }
 
+/** Yields all stored versions of the keys with one of the prefixes, oldest first. A deletion has an empty value. */
+export async function* readVersions(
+  chunks: AsyncIterable<Uint8Array>,
+  prefixes: readonly string[],
+): AsyncGenerator<{ key: string; value: Buffer }> {
+  for await (const records of readSnapshotBlocks(chunks))
+    for (const [name, bytes] of records) {
+      if (!name.startsWith('r')) continue;
+      const key = recordKey(bytes);
+      if (prefixes.some((prefix) => key.startsWith(prefix))) yield { key, value: recordValue(bytes) };
+    }
+}
+
 function statusOf(summary: DiskSummary, end: { checksum: number; bytes: number }): SnapshotStatus {
   const { revision, compactedRevision, records, clusterId, format, index, members } = summary;
   return {

@@ -1,8 +1,14 @@
 import { runProgram } from '@wherry/basics';
+import { hostDaemons } from '../../daemons/host-daemons.ts';
 import type { DaemonState, DaemonManager } from '../../daemons/managers/daemon-manager.ts';
 import { healthProblem } from '../../daemons/managers/health.ts';
+import { readRecord, recordFile } from '../../host/files/record-file.ts';
+import { hostRecordPath, readHost } from '../../host/host.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
 
 const versionTimeoutMs = 10_000;
+
+type Daemons = Pick<DaemonManager, 'list' | 'findUnit'>;
 
 export interface DaemonHealth extends DaemonState {
   healthy: boolean;
@@ -12,8 +18,8 @@ export interface DaemonHealth extends DaemonState {
 }
 
 /** Checks the daemons of this host. */
-export async function checkDaemons(daemons: Pick<DaemonManager, 'list'>): Promise<DaemonHealth[]> {
-  const states = await daemons.list();
+export async function checkDaemons(paths: ClusterPaths, daemons: Daemons): Promise<DaemonHealth[]> {
+  const states = await listDaemons(paths, daemons);
   const versions = new Map<string, Promise<string | undefined>>();
   return await Promise.all(
     states.map(async (state): Promise<DaemonHealth> => {
@@ -24,6 +30,17 @@ export async function checkDaemons(daemons: Pick<DaemonManager, 'list'>): Promis
       return { ...state, healthy: problem === undefined, version, problem };
     }),
   );
+}
+
+/** The units of systemd keep running without the data disk, which has the service files. */
+async function listDaemons(paths: ClusterPaths, daemons: Daemons): Promise<DaemonState[]> {
+  const recorded = await daemons.list();
+  // Another check reports a lost record of the host.
+  const host = readRecord(recordFile(paths, hostRecordPath(paths))).value === undefined ? undefined : readHost(paths);
+  if (host === undefined) return recorded;
+  const lost = hostDaemons(paths, host).filter(({ name }) => recorded.every((daemon) => daemon.name !== name));
+  const units = await Promise.all(lost.map(async (component) => (await daemons.findUnit?.(component)) ?? []));
+  return [...recorded, ...units.flat()];
 }
 
 /**

@@ -144,6 +144,12 @@ BACKUPS ON THIS HOST
     );
   });
 
+  test('shows times after the start of the command as 0s', () => {
+    const text = formatClusterStatus({ ...good, at: new Date(0) });
+    expect(text).toContain('host1_x   0s');
+    expect(text).not.toContain('<invalid>');
+  });
+
   test('treats a node that has never reported as not ready', () => {
     const answer = nodeHealth({ metadata: { name: 'n' }, spec: {} }, undefined, now);
     expect(answer).toMatchObject({

@@ -5,15 +5,15 @@ import { etcdClientUrls } from '../../config/control-plane.ts';
 import { isSingleHost, knownStoreEndpoints } from '../../config/host.ts';
 import type { DaemonManager } from '../../daemons/managers/daemon-manager.ts';
 import type { Finding } from '../../host/finding.ts';
-import { readHost, hasHadStore } from '../../host/host.ts';
+import { readHost } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { hasAddress } from '../../host/network/host-address.ts';
 import { listAddresses } from '../../host/network/node-addresses.ts';
-import { type ClusterPaths, commandFor } from '../../host/paths.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
 import { checkStore, type MemberHealth } from '../../store/check-store.ts';
-import { lostMajorityProblem } from '../../store/majority.ts';
-import { missingStoreProblem } from '../../store/missing-store.ts';
+import { surveyAndNotify } from '../../store/split/split-notice.ts';
+import type { Survey } from '../../store/split/survey.ts';
 import { checkFirewall } from '../host/check-firewall.ts';
 import { checkLateLink } from '../host/network-support.ts';
 import { type ApiserverHealth, checkApiservers } from './check-apiservers.ts';
@@ -21,6 +21,7 @@ import { type BackupHealth, checkBackups } from './check-backups.ts';
 import { checkDaemons, type DaemonHealth } from './check-daemons.ts';
 import { checkLeaders, checkNodes, type LeaderHealth, type NodeHealth } from './check-leaders-and-nodes.ts';
 import { checkMembership } from './check-membership.ts';
+import { explainOutage } from './explain-outage.ts';
 
 /** Results for one part of the cluster, or the reason why there are none. */
 export type StatusSection<T> = { items: T[]; problem?: undefined } | { items: undefined; problem: string };
@@ -43,7 +44,7 @@ export interface ClusterStatus {
 /** Checks all parts of the cluster in parallel. Time limits ensure that a failed part does not hide the others. */
 export async function clusterStatus(
   paths: ClusterPaths,
-  services: Pick<DaemonManager, 'list'>,
+  services: Pick<DaemonManager, 'list' | 'findUnit'>,
 ): Promise<ClusterStatus> {
   const at = new Date();
   const access = clusterClientConfig(paths);
@@ -51,7 +52,7 @@ export async function clusterStatus(
     const noCluster: StatusSection<never> = { items: undefined, problem: 'this host does not belong to a cluster' };
     return {
       at,
-      services: await toSection(checkDaemons(services)),
+      services: await toSection(checkDaemons(paths, services)),
       apiservers: noCluster,
       store: noCluster,
       leaders: noCluster,
@@ -61,21 +62,33 @@ export async function clusterStatus(
     };
   }
   await using client = new RestClient(access);
-  const [local, apiservers, firstTry, leaders, nodes, backups, checks] = await Promise.all([
-    toSection(checkDaemons(services)),
+  const [local, apiservers, firstTry, leaders, nodes, backups, checks, { survey, failure }] = await Promise.all([
+    toSection(checkDaemons(paths, services)),
     toSection(checkApiservers(access)),
     toSection(checkHostStore(paths)),
     toSection(checkLeaders(client, at)),
     toSection(checkNodes(client, at)),
     toSection(checkBackups(paths, services, at)),
     toSection(checkThisHost(paths, at)),
+    surveyCluster(paths),
   ]);
   // On a busy host, the other checks can delay the connection to a member that runs.
   const hasMember = local.items?.some(({ name, state }) => name === 'apiserver' && state === 'running') === true;
   const store = firstTry.items === undefined && hasMember ? await toSection(checkHostStore(paths)) : firstTry;
   const isServed = apiservers.items?.some(({ ready }) => ready) === true;
-  const outage = missingStoreProblem(paths) ?? (isServed ? undefined : explainOutage(paths, store.items));
+  const outage = explainOutage(paths, { isServed, members: store.items, nodes: nodes.items ?? [], survey });
+  if (failure !== undefined) checks.items?.push(failure);
   return { at, services: local, apiservers, store, leaders, nodes, backups, checks, outage };
+}
+
+async function surveyCluster(paths: ClusterPaths): Promise<{ survey?: Survey; failure?: Finding }> {
+  try {
+    const host = readHost(paths);
+    return host === undefined ? {} : { survey: await surveyAndNotify(paths, host) };
+  } catch (error) {
+    const problem = `not checked: ${(error as Error).message}`;
+    return { failure: { check: 'split', ok: false, fatal: false, problem, remedy: 'repair the cause' } };
+  }
 }
 
 async function checkThisHost(paths: ClusterPaths, now: Date): Promise<Finding[]> {
@@ -135,17 +148,4 @@ export function statusProblems(status: ClusterStatus): string[] {
     ...(checks.items ?? []).flatMap(({ check, ok, fatal, problem }) => (ok || !fatal ? [] : [`${check}: ${problem}`])),
     ...(outage === undefined ? [] : [outage]),
   ];
-}
-
-/**
- * Returns the reason why no apiserver is ready, with the ways out.
- * @param members undefined if no member of the store has answered
- */
-function explainOutage(paths: ClusterPaths, members: readonly MemberHealth[] | undefined): string {
-  if (!hasHadStore(paths)) return 'no apiserver is ready. Pods keep running. Run "wherry status" on a control plane.';
-  const start = commandFor(paths, readHost(paths) === undefined ? 'up' : 'restart');
-  return (
-    (members && lostMajorityProblem(paths, members)) ??
-    `no apiserver is ready. Pods keep running. This command starts the daemons, or shows why they fail:\n  ${start}`
-  );
 }

@@ -1,11 +1,12 @@
 import { hostname } from 'node:os';
 import { resolve, dirname } from 'node:path';
+import { hostOfUrl } from '@wherry/basics';
 import { type CommandSpec, defineCommand, list, string, UsageError } from '@wherry/command-line';
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import { controlPlaneAt } from '../../config/control-plane.ts';
 import { hostControlPlane } from '../../config/host.ts';
-import { readHost } from '../../host/host.ts';
-import { clusterPaths } from '../../host/paths.ts';
+import { apiserverDataFolder, readHost } from '../../host/host.ts';
+import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { openSnapshot } from '../../store/backups/archive.ts';
 import { formatMemberId } from '../../store/etcd-client.ts';
 import { writePrivateFile, readStore } from '../../store/read-store.ts';
@@ -75,15 +76,40 @@ same backup file and the same --initial-cluster, and start the apiservers with t
       flags['initial-cluster'].length > 0 ? parseInitialCluster(flags['initial-cluster']) : thisHostAlone(path);
     const options = { path, initialCluster, initialClusterToken: flags['initial-cluster-token'] };
     const read = await withPlainErrors(() => openSnapshot(resolve(io.cwd, file)));
+    await withPlainErrors(() => requireOldStoreStopped(resolve(io.cwd, file), path, initialCluster));
     const { revision, totalKeys } = await withPlainErrors(() => restoreStore(read, options));
     invocation.out(`Restored ${totalKeys} keys at revision ${revision} into ${flags['data-dir']}\n`);
   },
 });
 
-/** Returns the member of this host. With --home, the data directory is HOME/state/apiserver. */
-function thisHostAlone(dataDirectory: string): Record<string, string[]> {
+/** @throws {CliError} if the data directory is that of this control plane, and its cluster still runs */
+async function requireOldStoreStopped(
+  file: string,
+  dataDirectory: string,
+  initialCluster: Record<string, string[]>,
+): Promise<void> {
+  const paths = pathsAround(dataDirectory);
+  const host = dataDirectory === apiserverDataFolder(paths, { name: 'apiserver' }) ? readHost(paths) : undefined;
+  if (host === undefined) return;
+  const { snapshotStatus } = await import('@wherry/store/backup');
+  const { findOtherControlPlanes, requireOthersStopped } = await import('../../life-cycle/restore/living-cluster.ts');
+  const { clusterId, members } = await snapshotStatus((await openSnapshot(file))());
+  const { running } = await findOtherControlPlanes(paths, host, members, file);
+  // Other members of the new store may have started already.
+  const planned = Object.values(initialCluster).flatMap((urls) => urls.map((url) => hostOfUrl(new URL(url))));
+  const old = running.filter(({ id, address }) => id === formatMemberId(clusterId) || !planned.includes(address));
+  requireOthersStopped(paths, old);
+}
+
+/** With --home, the data directory is HOME/state/apiserver. */
+function pathsAround(dataDirectory: string): ClusterPaths {
   const custom = clusterPaths(resolve(dataDirectory, '../..'));
-  const host = readHost(custom.state === dirname(dataDirectory) ? custom : clusterPaths());
+  return custom.state === dirname(dataDirectory) ? custom : clusterPaths();
+}
+
+/** Returns the member of this host. */
+function thisHostAlone(dataDirectory: string): Record<string, string[]> {
+  const host = readHost(pathsAround(dataDirectory));
   const { member, peerUrl } = host === undefined ? controlPlaneAt(0, hostname().toLowerCase()) : hostControlPlane(host);
   return { [member]: [peerUrl] };
 }

@@ -17,8 +17,9 @@ export function formatClusterStatus({
   checks,
   outage,
 }: ClusterStatus): string {
+  // A time can be later than `at`, which is the start of the checks.
   const ageText = (date: Date | string | undefined): string =>
-    date === undefined ? '' : humanDuration(at.getTime() - new Date(date).getTime());
+    date === undefined ? '' : humanDuration(Math.max(0, at.getTime() - new Date(date).getTime()));
   return [
     table('DAEMONS OF THIS HOST', services, ['NAME', 'STATE', 'PID', 'UP', 'RESTARTS', 'VERSION', 'HEALTH'], (s) => [
       s.name,

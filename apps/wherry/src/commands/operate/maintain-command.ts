@@ -7,6 +7,7 @@ import { withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
 import { requireHost } from '../../host/single-host.ts';
+import { lookForSplit } from '../../life-cycle/maintenance/look-for-split.ts';
 import { findClusterWork, hasPendingWork } from '../../life-cycle/maintenance/pending-work.ts';
 import { homeFlag } from '../flags.ts';
 
@@ -40,6 +41,7 @@ Each host runs this command by itself, at its start and regularly afterwards. It
       await maintainHost(paths, out, io.now(), () => lock.dispose());
     } finally {
       await withPlainErrors(() => doClusterWork(paths, out));
+      await withPlainErrors(() => lookForSplit(paths, out, io.now()));
     }
   },
 });

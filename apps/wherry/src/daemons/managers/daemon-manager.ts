@@ -26,6 +26,8 @@ export interface DaemonManager {
   stop(name: string): Promise<boolean>;
   /** Returns the daemons in start order: those with the given names, or all. */
   list(names?: readonly string[]): Promise<DaemonState[]>;
+  /** Returns the state of a daemon that has a unit of systemd, even if its service file is lost. */
+  findUnit?(component: Component): Promise<DaemonState | undefined>;
   logTail(name: string, lines?: number): Promise<string>;
   /** Returns the path of a daemon's log, for error messages. */
   logFile?(name: string): string;

@@ -95,6 +95,10 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
       const services = readServiceFiles(paths, names);
       return await Promise.all(services.map(async (service) => serviceState(service, await properties(service.name))));
     },
+    findUnit: async (component) => {
+      if (!existsSync(unitFile(component.name))) return undefined;
+      return serviceState(serviceFileFor(component, undefined), await properties(component.name));
+    },
     logTail: async (name, lines = 15) => {
       const args = [`--unit=${unitName(paths, name)}`, `--lines=${lines}`, '--no-pager', '--output=cat'];
       return (await host.run('journalctl', args)).trimEnd().split('\n').map(formatLogLine).join('\n');

@@ -29,6 +29,7 @@ import type { Host } from '../../config/host.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import { compareClock } from '../../host/clock.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
+import { forgetKubeletStore } from '../../host/files/kubelet-store.ts';
 import { writeHost } from '../../host/host.ts';
 import { openHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { certificateUser, changeServers, writeKubeconfig } from '../../host/kubeconfigs/kubeconfigs.ts';
@@ -82,6 +83,9 @@ export async function rejoin(options: JoinOptions): Promise<string> {
   changeServers(paths, () => servers);
   writeHost(paths, host);
   const context = { paths, host, daemons: chooseServiceManager(paths), progress, mustRestart: () => true };
+  // If the cluster is split, the given server is the owner's choice.
+  await context.daemons.stop('kubelet');
+  forgetKubeletStore(paths);
   const startMs = Date.now();
   await startDaemons(context, ['kubelet', 'kube-proxy']);
   await context.daemons.scheduleMaintenance();

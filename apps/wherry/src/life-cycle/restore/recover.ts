@@ -25,14 +25,15 @@ import { Progress } from '../../host/progress.ts';
 import { checkMembers, type MemberHealth, checkStore } from '../../store/check-store.ts';
 import type { EtcdMember } from '../../store/etcd-client.ts';
 import { leaveStore, leavingMember } from '../../store/leave-store.ts';
-import { hasMajority, namesOf, recoveryRefusal } from '../../store/majority.ts';
+import { hasMajority, livingMajorityProblem, namesOf, recoveryRefusal } from '../../store/majority.ts';
 import { missingStoreProblem } from '../../store/missing-store.ts';
 import { readKnownMembers } from '../../store/read-store.ts';
 import { joinControlPlane } from '../create/join-control-plane.ts';
 import { joinEndpoint, hostAdminClient, labelControlPlane, updateClusterInfo } from '../steps/start-control-plane.ts';
 import { beginSetup, startDaemons } from '../steps/start-daemons.ts';
 import { waitForNode } from '../steps/start-node.ts';
-import { replaceStore, startReplacedStore, type StoreData, retireStores } from './replace-store.ts';
+import { findOtherControlPlanes } from './living-cluster.ts';
+import { replaceStore, startReplacedStore, stopControllers, type StoreData, retireStores } from './replace-store.ts';
 
 /** A process that exits frees its memory before it releases its lock of the store. */
 const untilUnlocked = {
@@ -54,7 +55,7 @@ export async function recover(paths: ClusterPaths, found: Host, options: Recover
   // The control planes of `up` are counted by their folders, and the last of these may be gone.
   const count = Math.max(controlPlanesOf(found).length, former.length);
   const host = isSingleHost(found) ? { ...found, localControlPlanes: count } : found;
-  const lost = await findLostMembers(paths, host, survivors, former);
+  const { lost, servers } = await findLostMembers(paths, host, survivors, former);
   await checkHostFlags(paths, host);
   await options.confirm(
     `This gives up the control planes ${namesOf(lost)}, and any changes that only they have. Are they gone for good?`,
@@ -65,7 +66,7 @@ export async function recover(paths: ClusterPaths, found: Host, options: Recover
     await findLostMembers(paths, host, survivors, former);
     await replaceByNewestData(paths, host, survivors, former);
   }
-  await startReplacedStore(paths, host, { home: options.home, former });
+  await startReplacedStore(paths, host, { home: options.home, former, servers });
   if (isSingleHost(host)) return '\nThe cluster is recovered.\n';
   const names = lost.flatMap(({ name }) => (name === '' ? [] : [shellWord(name)]));
   return `
@@ -82,13 +83,18 @@ async function findLostMembers(
   host: Host,
   survivors: readonly ControlPlane[],
   known: readonly EtcdMember[],
-): Promise<MemberHealth[]> {
-  const members = await checkMembers(paths.pki, known);
+): Promise<{ lost: MemberHealth[]; servers: string[] | undefined }> {
+  const [members, others] = await Promise.all([
+    checkMembers(paths.pki, known),
+    isSingleHost(host) ? undefined : findOtherControlPlanes(paths, host, known),
+  ]);
+  const working = others?.running.find(({ hasLeader }) => hasLeader);
+  if (working !== undefined) throw new CliError(livingMajorityProblem(paths, working.address));
   const endpoints = survivors.map(({ clientUrl }) => clientUrl);
   const lost = members.filter(({ endpoint }) => !endpoints.includes(endpoint));
   const refusal = isSingleHost(host) ? upRefusal(paths, members, lost) : recoveryRefusal(paths, members, endpoints[0]!);
   if (refusal !== undefined) throw new CliError(refusal);
-  return lost;
+  return { lost, servers: others?.servers };
 }
 
 /** All members of `up` are on this host, so only one without data is lost. */
@@ -141,8 +147,9 @@ export async function replaceMember(paths: ClusterPaths, before: Host, address: 
   await checkHostFlags(paths, before);
   const progress = new Progress();
   await progress.step('old member', async () => (await leaveStore(access, leavingMember(before))).done);
+  await stopControllers(paths, before);
   await retireStores(paths, before, 'recover');
-  const setup = beginSetup(paths, { ...before, store: undefined }, progress);
+  const setup = beginSetup(paths, { ...before, store: undefined, replacedStore: undefined }, progress);
   const context = await joinControlPlane(setup, [httpsUrl(address, apiPort)]);
   const { host } = context;
   await using admin = hostAdminClient(paths);

@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { hostOfUrl } from '@wherry/basics';
+import { nodes } from '@wherry/api';
+import { hostOfUrl, shellWord } from '@wherry/basics';
 import { restoreStore } from '@wherry/store/backup';
 import { waitForSignature } from '../../certs/bootstrap/cluster-info.ts';
 import { generateBootstrapToken } from '../../certs/bootstrap/token.ts';
-import { controlPlanesOf, type Host, hostControlPlane, isSingleHost } from '../../config/host.ts';
+import { controlPlaneLabel, controlPlanesOf, type Host, hostControlPlane, isSingleHost } from '../../config/host.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { apiserverDataFolder, writeHost } from '../../host/host.ts';
@@ -62,7 +63,7 @@ export async function replaceStore(
 }
 
 /** Controllers remember the old store. For example, the garbage collector assumes that no deleted owner returns. */
-async function stopControllers(paths: ClusterPaths, host: Host): Promise<void> {
+export async function stopControllers(paths: ClusterPaths, host: Host): Promise<void> {
   for (const { name, app = name } of hostDaemons(paths, host))
     if (app === 'controller-manager' || app === 'scheduler') await chooseDaemonManager(paths, host).stop(name);
 }
@@ -85,14 +86,23 @@ export function revisionsToSkip(revision: number, nowMs: number): number {
   return nowMs > Math.max(revision, skippedRevisions) ? nowMs - revision : skippedRevisions;
 }
 
+interface ReplacedStart {
+  home: string | undefined;
+  former?: readonly EtcdMember[];
+  /** The URLs at which the old cluster was sought. The kubeconfigs lose them, but `status` needs them to find a split. */
+  servers?: readonly string[] | undefined;
+}
+
 /** Starts all daemons after `replaceStore`, and announces this host as the only control plane. */
 export async function startReplacedStore(
   paths: ClusterPaths,
   host: Host,
-  { home, former = [] }: { home: string | undefined; former?: readonly EtcdMember[] },
+  { home, former = [], servers = [] }: ReplacedStart,
 ): Promise<void> {
   if (isSingleHost(host)) return up({ home, demo: false, controlPlanes: undefined });
-  const alone = { ...host, store: firstControlPlane(host).store };
+  const others = servers.filter((server) => server !== hostControlPlane(host).url);
+  const replacedStore = others.length === 0 ? undefined : { atMs: Date.now(), servers: others };
+  const alone = { ...host, store: firstControlPlane(host).store, replacedStore };
   writeHost(paths, alone);
   const token = generateBootstrapToken();
   const description = 'The bootstrap token for the kubelet of a restored control plane.';
@@ -102,4 +112,15 @@ export async function startReplacedStore(
     if (nodeIp !== host.nodeIp) await removeApiserverRecord(access, leavingMember({ ...host, nodeIp }));
   await using admin = hostAdminClient(paths);
   await new Progress().step('controllers', () => waitForSignature(admin, token));
+}
+
+/** Returns advice about the other control planes of a restored cluster, whose pods would be missing for five minutes. */
+export async function lostNodesAdvice(paths: ClusterPaths, { nodeName }: Host): Promise<string> {
+  await using admin = hostAdminClient(paths);
+  const { items } = await admin.resource(nodes).list({ labelSelector: controlPlaneLabel });
+  const names = items.map(({ metadata }) => metadata.name).filter((name) => name !== nodeName);
+  if (names.length === 0) return '';
+  return `Delete the Nodes of the hosts that are lost, so that their pods, such as those of the DNS, are replaced:
+  kubectl delete node --ignore-not-found -- ${names.map(shellWord).join(' ')}
+`;
 }

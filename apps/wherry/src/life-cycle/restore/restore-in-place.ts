@@ -1,28 +1,26 @@
 import { existsSync, createReadStream, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { hostOfUrl, decodeText } from '@wherry/basics';
-import { loadKubeconfig } from '@wherry/client';
+import { decodeText } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { snapshotStatus, readOldestValue } from '@wherry/store/backup';
-import { maintenanceService } from '@wherry/store/etcd-proto';
 import { parse } from 'yaml';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
-import { type Host, hostControlPlane, isSingleHost, httpsUrl, storeClientPort } from '../../config/host.ts';
+import { type Host, hostControlPlane, isSingleHost } from '../../config/host.ts';
 import type { Settings } from '../../config/settings.ts';
-import { kubeconfigPath } from '../../daemons/components.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
-import { type ClusterPaths, clusterPaths, commandFor } from '../../host/paths.ts';
+import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { requireHost } from '../../host/single-host.ts';
 import { openSnapshot } from '../../store/backups/archive.ts';
 import { isBackupFile } from '../../store/backups/backup-head.ts';
 import { verifyRestorable } from '../../store/backups/restore-plan.ts';
-import { EtcdClient, type EtcdMember } from '../../store/etcd-client.ts';
+import type { EtcdMember } from '../../store/etcd-client.ts';
 import { readKnownMembers } from '../../store/read-store.ts';
 import { saveClusterConfiguration } from '../settings/host-target.ts';
 import { readCaCertificate } from '../steps/start-control-plane.ts';
-import { replaceStore, startReplacedStore } from './replace-store.ts';
+import { findOtherControlPlanes, requireOthersStopped, warnOfPossibleSplit } from './living-cluster.ts';
+import { lostNodesAdvice, replaceStore, startReplacedStore } from './replace-store.ts';
 
 /**
  * Replaces the store of this control plane by the one in a backup or snapshot. Keys and settings stay as they are.
@@ -38,46 +36,33 @@ export async function restoreInPlace(file: string, home: string | undefined): Pr
   const { revision, members } = await snapshotStatus(snapshot());
   await lockAndRepair(paths);
   await requireKeysOfBackup(paths, host, file);
-  const former = isSingleHost(host) ? [] : await requireOthersStopped(paths, host, members);
+  const former = isSingleHost(host) ? [] : await findFormerMembers(paths, host, members);
+  const others = isSingleHost(host) ? undefined : await findOtherControlPlanes(paths, host, former, file);
+  if (others !== undefined) {
+    requireOthersStopped(paths, others.running);
+    warnOfPossibleSplit(others);
+  }
   await checkHostFlags(paths, host);
   {
     using _lock = await lockHost(paths);
     await replaceStore(paths, host, { command: 'restore', data: { revision, snapshot }, former });
   }
-  await startReplacedStore(paths, host, { home, former });
+  await startReplacedStore(paths, host, { home, former, servers: others?.servers });
   if (!isSingleHost(host)) await saveClusterConfiguration(paths, host.cluster);
   const done = `\nThe cluster is restored from ${file}.\n`;
-  if (former.every(({ name }) => name === host.nodeName)) return done;
-  return `${done}Run this command on the other control planes, one at a time:\n  wherry recover --from=${host.nodeIp}\n`;
+  if (others === undefined) return done;
+  if (others.silent.length === 0 && former.every(({ name }) => name === host.nodeName)) return done;
+  return `${done}Run this command on the other control planes, one at a time:\n  wherry recover --from=${host.nodeIp}\n${await lostNodesAdvice(paths, host)}`;
 }
 
-/**
- * Returns the members in the backup and in the current store.
- * @throws {CliError} if one on another host answers, because there would be two clusters afterwards
- */
-async function requireOthersStopped(paths: ClusterPaths, host: Host, inBackup: EtcdMember[]): Promise<EtcdMember[]> {
+/** Returns the members in the backup and in the current store. */
+async function findFormerMembers(paths: ClusterPaths, host: Host, inBackup: EtcdMember[]): Promise<EtcdMember[]> {
   const plane = hostControlPlane(host);
   const current = await readKnownMembers(paths, plane).catch((error: unknown) => {
     new Progress().warn(`the members of the old store are unknown: ${(error as Error).message}`);
     return [];
   });
-  const members = [...new Map([...inBackup, ...current].map((member) => [member.id, member])).values()];
-  // If the old store is lost, only the kubeconfig of a daemon knows the control planes that joined after the backup.
-  const { servers } = loadKubeconfig({ path: kubeconfigPath(paths, 'scheduler') }).config;
-  const urls = [...servers, ...members.flatMap(({ peerUrls }) => peerUrls)];
-  const addresses = [...new Set(urls.map((url) => hostOfUrl(new URL(url))))].filter((one) => one !== host.nodeIp);
-  const endpoints = addresses.map((address) => httpsUrl(address, storeClientPort));
-  using etcd = new EtcdClient({ pki: paths.pki, endpoints });
-  const results = await Promise.allSettled(endpoints.map((one) => etcd.call(maintenanceService.status, {}, one)));
-  const ownId = current.find(({ peerUrls }) => peerUrls.includes(plane.peerUrl))?.id;
-  // The name of a load balancer may lead to this host.
-  const running = results.flatMap((result, index) =>
-    result.status === 'fulfilled' && result.value.header?.memberId !== ownId ? [addresses[index]] : [],
-  );
-  if (running.length === 0) return members;
-  throw new CliError(
-    `other control planes still run: ${running.join(', ')}. To take the whole cluster back to the backup, first run "wherry stop apiserver controller-manager scheduler" on them. To repair only this host, run "${commandFor(paths, 'recover --from=ADDRESS')}"`,
-  );
+  return [...new Map([...inBackup, ...current].map((member) => [member.id, member])).values()];
 }
 
 /**

@@ -29,7 +29,8 @@ import { checkUpHost } from '../create/up.ts';
 import { workerInstructions } from '../maintenance/move-host.ts';
 import { requireFreeApiAddress, checkClusterNetwork, checkHost } from '../steps/check-host.ts';
 import { hasStoreData } from '../steps/start-control-plane.ts';
-import { replaceStore, startReplacedStore } from './replace-store.ts';
+import { requireClusterDown, warnOfPossibleSplit } from './living-cluster.ts';
+import { lostNodesAdvice, replaceStore, startReplacedStore } from './replace-store.ts';
 
 export interface RestoreOptions {
   file: string;
@@ -62,11 +63,11 @@ export async function restore(options: RestoreOptions): Promise<string> {
   const done = `\nThe cluster is restored as it was at ${manifest.createdAt}.\n`;
   const volumes = options.volumes ? (manifest.volumes ?? []) : [];
   const progress = new Progress();
-  const unpackAndStart = async (host: Host): Promise<void> => {
+  const unpackAndStart = async (host: Host, servers?: readonly string[]): Promise<void> => {
     await progress.step('keys', async () => writeFiles(plan));
     const data = { revision, snapshot: () => readStoreSnapshot(file) };
     await replaceStore(paths, host, { command: 'restore', data });
-    await startReplacedStore(paths, host, options);
+    await startReplacedStore(paths, host, { home: options.home, servers });
   };
   if (manifest.setup === 'up') {
     await checkUpHost(plan.settings.cluster, true);
@@ -75,6 +76,7 @@ export async function restore(options: RestoreOptions): Promise<string> {
     await unpackAndStart(singleHost(1, plan.settings));
     return done;
   }
+  const others = await requireClusterDown(paths, file, plan);
   const runtimeEndpoint = options.runtimeEndpoint ?? (await defaultRuntime(paths));
   const given = splitAddresses(options.nodeIp);
   failOnProblems(givenAddressProblems(given));
@@ -86,13 +88,14 @@ export async function restore(options: RestoreOptions): Promise<string> {
   for (const warning of await checkHost('init', { ...options, ...host, paths })) progress.warn(warning);
   await checkClusterNetwork(host, options.ignorePreflightErrors, progress);
   await requireFreeApiAddress(paths, host, options.ignorePreflightErrors);
+  warnOfPossibleSplit(others);
   if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(runtimeEndpoint));
   await restoreMissingVolumes(paths, file, volumes);
   writeHost(paths, host);
-  await unpackAndStart(host);
+  await unpackAndStart(host, others.servers);
   const endpoint = balancerEndpoint(host.cluster);
   const workers = endpoint === undefined ? workerInstructions(host) : `Make ${endpoint} lead to ${host.nodeIp}.\n`;
-  return `${done}This host is its only control plane, ${host.nodeName}. On other control planes, run "wherry recover --from=${host.nodeIp}".\n${workers}`;
+  return `${done}This host is its only control plane, ${host.nodeName}. On other control planes, run "wherry recover --from=${host.nodeIp}".\n${await lostNodesAdvice(paths, host)}${workers}`;
 }
 
 function occupiedHostProblems(paths: ClusterPaths, { files }: RestorePlan): string[] {

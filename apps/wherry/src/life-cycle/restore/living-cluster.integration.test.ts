@@ -5,7 +5,7 @@ import { configMaps, nodes } from '@wherry/api';
 import type { StoreIdentity } from '@wherry/apimachinery';
 import { openMemoryStore } from '@wherry/store';
 import { restoreStore } from '@wherry/store/backup';
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
 import { clusterStatus } from '../../checks/cluster/cluster-status.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
@@ -24,16 +24,22 @@ import { recover } from './recover.ts';
 import { restoreInPlace } from './restore-in-place.ts';
 import { restore } from './restore.ts';
 
-// A command that fails to refuse must not start daemons on this machine.
-vi.mock('./replace-store.ts', () => ({ replaceStore: () => expect.fail('the store was replaced') }));
-
 const folder = mkdtempSync(join(tmpdir(), 'wherry-split-'));
 const paths = clusterPaths(join(folder, 'home'));
 const dataDir = join(paths.state, 'apiserver');
 const snapshot = join(folder, 'snapshot');
 const other = '127.9.8.2';
 const cluster = defaultClusterConfiguration();
-const host = firstControlPlane({ nodeName: 'first', nodeIp: '127.9.8.1', runtimeEndpoint: '', cluster });
+/** If a command fails to refuse, this flag ends it before it starts daemons on this machine. */
+const kubeletExtraArgs = [{ name: 'no-such-flag', value: '' }];
+const created = firstControlPlane({
+  nodeName: 'first',
+  nodeIp: '127.9.8.1',
+  runtimeEndpoint: '',
+  cluster,
+  kubeletExtraArgs,
+});
+const host: Host = { ...created, complete: true };
 const pem = (name: string): string => readFileSync(join(paths.pki, name), 'utf8');
 const identity: StoreIdentity = {
   id: 'a',
@@ -62,8 +68,8 @@ async function createOldStore(): Promise<void> {
 }
 
 beforeAll(async () => {
-  const named: Host = { ...host, cluster: { ...cluster, apiServer: { certSANs: [other] } } };
-  writeHost(paths, host);
+  const named: Host = { ...created, cluster: { ...cluster, apiServer: { certSANs: [other] } } };
+  writeHost(paths, created);
   await prepareControlPlane({ paths, host: named, progress: new Progress() } as SetupContext);
   const tls = { tlsCert: pem('apiserver.crt'), tlsKey: pem('apiserver.key'), clientCa: pem('ca.crt') };
   living = await startTestApiserver({ ...tls, bindAddress: other, storeIdentity: () => identity });
@@ -108,7 +114,7 @@ test('recover refuses beside a majority whose members the old store does not kno
 
 test('a restore on an empty host refuses beside the cluster of the backup, and changes nothing', async () => {
   await createOldStore();
-  writeHost(paths, { ...withEndpoint(), complete: true });
+  writeHost(paths, withEndpoint());
   const file = join(folder, 'backup');
   const home = join(folder, 'empty');
   mkdirSync(home);
@@ -124,7 +130,8 @@ test('a restore on an empty host refuses beside the cluster of the backup, and c
 });
 
 test('status offers no restore beside a majority, and names the split if the kubelet has another store', async () => {
-  writeHost(paths, withEndpoint());
+  // The checks of a complete host would read the network of this machine.
+  writeHost(paths, { ...withEndpoint(), complete: false });
   const outage = async () => (await clusterStatus(paths, { list: async () => [] })).outage;
   const missing = await outage();
   expect(missing).toContain(`recover --from=${other}`);

@@ -207,7 +207,7 @@ async function findLocalPods({ rootDir, runtime }: ClusterIdentityOptions): Prom
 
 /** Reports whether a cluster has one of the local pods, or a Node object that is old enough to have had them. */
 async function knowsNode(get: ServerReader, nodeName: string, pods: ReadonlyMap<string, number>): Promise<boolean> {
-  if ((await countKnownPods(get, nodeName, pods)) > 0) return true;
+  if ((await listPodUids(get, nodeName)).some((uid) => pods.has(uid))) return true;
   const node = await readMetadata(get, '/api/v1/nodes', nodeName);
   if (node === undefined) return false;
   return pods.size === 0 || Date.parse(node.creationTimestamp ?? '') <= Math.max(...pods.values());
@@ -220,20 +220,20 @@ async function hasOtherStoreMorePods(
   get: ServerReader,
   askOthers: AskOtherServers,
 ): Promise<boolean> {
-  if (!options.hasSeveralServers) return false;
-  const pods = await findLocalPods(options);
-  const known = await countKnownPods(get, options.nodeName, pods);
-  if (known === pods.size) return false;
-  const answers = await askOthers(async (other) => {
+  const lists = await askOthers(async (other) => {
     const store = await readStoreIdentity(other);
-    if (store?.hasLeader !== true || store.id === found.id) return false;
-    return (await countKnownPods(other, options.nodeName, pods)) > known;
+    if (store?.hasLeader !== true || store.id === found.id) return [];
+    return await listPodUids(other, options.nodeName);
   });
-  return answers.includes(true);
+  if (lists.every((uids) => uids.length === 0)) return false;
+  const pods = await findLocalPods(options);
+  const countLocal = (uids: string[]): number => uids.filter((uid) => pods.has(uid)).length;
+  const known = countLocal(await listPodUids(get, options.nodeName));
+  return lists.some((uids) => countLocal(uids) > known);
 }
 
-async function countKnownPods(get: ServerReader, nodeName: string, pods: ReadonlyMap<string, number>): Promise<number> {
+async function listPodUids(get: ServerReader, nodeName: string): Promise<string[]> {
   const query = { fieldSelector: `spec.nodeName=${nodeName}`, resourceVersion: '0' };
   const { items } = await get<KubeList<Pod>>('/api/v1/pods', query);
-  return items.filter(({ metadata }) => pods.has(metadata.uid ?? '')).length;
+  return items.map(({ metadata }) => metadata.uid ?? '');
 }

@@ -7,7 +7,7 @@ import { openMemoryStore } from '@wherry/store';
 import { restoreStore } from '@wherry/store/backup';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
-import { clusterStatus } from '../../checks/cluster/cluster-status.ts';
+import { explainOutage } from '../../checks/cluster/explain-outage.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import type { Host } from '../../config/host.ts';
 import { writeHost } from '../../host/host.ts';
@@ -16,6 +16,7 @@ import { clusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { writePrivateFile } from '../../store/read-store.ts';
 import { serversInSnapshot } from '../../store/split/known-servers.ts';
+import { surveyAndNotify } from '../../store/split/split-notice.ts';
 import { runCommand } from '../../testing/run-command.ts';
 import { firstControlPlane } from '../create/init.ts';
 import { prepareControlPlane } from '../steps/start-control-plane.ts';
@@ -130,16 +131,16 @@ test('a restore on an empty host refuses beside the cluster of the backup, and c
 });
 
 test('status offers no restore beside a majority, and names the split if the kubelet has another store', async () => {
-  // The checks of a complete host would read the network of this machine.
-  writeHost(paths, { ...withEndpoint(), complete: false });
-  const outage = async () => (await clusterStatus(paths, { list: async () => [] })).outage;
-  const missing = await outage();
+  writeHost(paths, withEndpoint());
+  const survey = await surveyAndNotify(paths, withEndpoint());
+  const outage = () => explainOutage(paths, { isServed: false, members: undefined, nodes: [], survey });
+  const missing = outage();
   expect(missing).toContain(`recover --from=${other}`);
   expect(missing).not.toContain('restore');
   mkdirSync(paths.kubeletRoot);
   const store = { id: 'b', members: [{ name: 'third', address: '127.9.8.3' }] };
   writeFileSync(join(paths.kubeletRoot, 'cluster-identity.json'), JSON.stringify({ version: 1, store }));
-  expect(await outage()).toContain('the cluster is split');
+  expect(outage()).toContain('the cluster is split');
 });
 
 test('the addresses in a snapshot are those of its apiservers, of cluster-info and of its nodes', async () => {

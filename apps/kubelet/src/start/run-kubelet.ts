@@ -247,8 +247,8 @@ async function openClient(
   health.addCheck('cluster', () => identity.problem ?? true, { live: false });
   const count = requestMetrics(metrics);
   return new RestClient(config, {
-    observe(method, code, ...rest) {
-      count(method, code, ...rest);
+    observe(method, code, seconds, host) {
+      count(method, code, seconds, host);
       // The renewal of the Lease is such a request.
       if (method === 'PUT' && code === 200) void identity.noteWrite();
     },

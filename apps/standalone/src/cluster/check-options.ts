@@ -62,6 +62,7 @@ const apiserverRules: Record<keyof ApiserverOptions, Rule> = {
   shutdownGraceMs: 'number',
   simulatedLogsPort: 'number',
   storage: 'object',
+  storeIdentity: 'function',
   storeReachable: 'function',
   tlsCert: 'string',
   tlsKey: 'string',

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { configMaps, nodes } from '@wherry/api';
 import type { StoreIdentity } from '@wherry/apimachinery';
-import { openMemoryStore } from '@wherry/store';
 import { restoreStore } from '@wherry/store/backup';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestEtcd } from '../../../../../test/harness/control-plane/etcd-fixture.ts';
 import { explainOutage } from '../../checks/cluster/explain-outage.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import type { Host } from '../../config/host.ts';
@@ -75,8 +75,8 @@ beforeAll(async () => {
   const tls = { tlsCert: pem('apiserver.crt'), tlsKey: pem('apiserver.key'), clientCa: pem('ca.crt') };
   living = await startTestApiserver({ ...tls, bindAddress: other, storeIdentity: () => identity });
   endpoint = `${other}:${living.server.port}`;
-  await using store = await openMemoryStore();
-  await writePrivateFile(snapshot, (await store.backup()).chunks);
+  await using etcd = await startTestEtcd();
+  await writePrivateFile(snapshot, (await etcd.store.backup()).chunks);
 });
 afterAll(async () => {
   await living.close();
@@ -144,7 +144,8 @@ test('status offers no restore beside a majority, and names the split if the kub
 });
 
 test('the addresses in a snapshot are those of its apiservers, of cluster-info and of its nodes', async () => {
-  await using storage = await openMemoryStore();
+  await using etcd = await startTestEtcd();
+  const storage = etcd.store;
   const { client, server, close } = await startTestApiserver({ storage });
   const addresses = [{ type: 'InternalIP', address: '2001:db8::7' }];
   await client.resource(nodes).create({ metadata: { name: 'n' }, spec: {}, status: { addresses } });

@@ -1,4 +1,4 @@
-import type { CommandEntry } from '@wherry/command-line';
+import type { CommandEntry, Io } from '@wherry/command-line';
 import { kubectlCommands } from '@wherry/kubectl';
 import { explainCommands } from './api-commands.ts';
 import { withHistory } from './commands/history/with-history.ts';
@@ -161,7 +161,11 @@ export const clusterCommands: readonly CommandEntry[] = [
     summary: 'Restart the daemons of this host',
     load: async () => (await import('./commands/operate/restart-command.ts')).restartCommand,
   },
-].map((entry) => ({ ...entry, group: 'Cluster Commands' }));
+].map((entry) => ({ ...entry, group: 'Cluster Commands', defaultKubeconfig }));
 
 /** All commands of the program. */
 export const wherryCommands: readonly CommandEntry[] = [...withHistory(kubectlCommands), ...clusterCommands];
+
+async function defaultKubeconfig(env: Io['env']): Promise<string> {
+  return (await import('./host/kubeconfigs/default-kubeconfig.ts')).defaultKubeconfig(env);
+}

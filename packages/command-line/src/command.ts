@@ -43,6 +43,8 @@ export interface CommandEntry {
   readonly group: string;
   readonly summary: string;
   load(): Promise<CommandSpec>;
+  /** Returns the path of the kubeconfig for a user who has none. By default, the command behaves like kubectl. */
+  readonly defaultKubeconfig?: (env: Io['env']) => Promise<string>;
 }
 
 interface TypedCommand<F extends Flags> extends Omit<CommandSpec, 'flags' | 'run'> {

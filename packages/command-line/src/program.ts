@@ -37,7 +37,7 @@ export async function runProgram(argv: readonly string[], entries: readonly Comm
     }
     const flags: Flags = { ...globalFlags, ...found.spec.flags };
     const split = splitArguments(found.rest, flags);
-    session = new Session(parseGlobalFlags(split, flags), io);
+    session = new Session(parseGlobalFlags(split, flags), io, entry.defaultKubeconfig);
     const { deferredErrors } = session;
     await dispatch(found.spec, found.path, flags, split, { io, session, path, commands: entries }).catch(
       (error: unknown) => deferredErrors.push(error),

@@ -44,12 +44,14 @@ export class Session implements AsyncDisposable {
   readonly deferredErrors: unknown[] = [];
   readonly #warnings = new Set<string>();
   readonly #io: Io;
+  readonly #defaultKubeconfig: ((env: Io['env']) => Promise<string>) | undefined;
   #settings: Promise<{ config: ClientConfig; namespace: string }> | undefined;
   #client: Promise<RestClient> | undefined;
 
-  constructor(flags: ConnectionFlags, io: Io) {
+  constructor(flags: ConnectionFlags, io: Io, defaultKubeconfig?: (env: Io['env']) => Promise<string>) {
     this.flags = flags;
     this.#io = io;
+    this.#defaultKubeconfig = defaultKubeconfig;
   }
 
   /** Signal that is aborted when the user interrupts the command. */
@@ -148,13 +150,13 @@ export class Session implements AsyncDisposable {
     if (this.#client) await (await this.#client.catch(() => undefined))?.[Symbol.asyncDispose]();
   }
 
-  async #load(): Promise<{ config: ClientConfig; namespace: string }> {
+  async #load(path = this.flags.kubeconfig): Promise<{ config: ClientConfig; namespace: string }> {
     const { loadKubeconfig } = await import('@wherry/client');
     const { flags } = this;
     let loaded: LoadedKubeconfig;
     try {
       loaded = loadKubeconfig({
-        path: flags.kubeconfig,
+        path,
         context: flags.context,
         cluster: flags.cluster,
         user: flags.user,
@@ -172,6 +174,7 @@ export class Session implements AsyncDisposable {
           );
         throw new CliError((error as Error).message.replace(/^error loading config file "[^"]*": (?=stat )/, ''));
       }
+      if (!path && this.#defaultKubeconfig) return await this.#load(await this.#defaultKubeconfig(this.#io.env));
       const config = { servers: ['http://localhost:8080'] };
       loaded = { config, namespace: 'default', context: '', raw: {} };
     }

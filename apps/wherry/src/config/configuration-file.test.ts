@@ -101,3 +101,12 @@ test.each([
 ])('rejects %j with a reason', (field, message) => {
   expect(() => parse(`${head('ClusterConfiguration')}${field}`)).toThrow(message);
 });
+
+test.for([
+  ['ClusterConfiguration', 'networking: { podNetworkBackend: a }', /podSubnet, serviceSubnet, dnsDomain.*podNetwork/],
+  ['ClusterConfiguration', 'backup.interval: 1h', /ClusterConfiguration has apiVersion, kind, .*backup/],
+  ['ClusterConfiguration', 'proxy: { extraArgs: [{ name: v, val: a }] }', /has name, value/],
+  ['InitConfiguration', 'bootstrapTokens: [{ usages: [] }]', /bootstrapTokens\[0\] has token, ttl/],
+] as const)('an unknown field of a %s is reported with the known ones: %s', ([kind, text, known]) => {
+  expect(() => parse(head(kind) + text)).toThrow(known);
+});

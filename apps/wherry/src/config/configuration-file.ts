@@ -40,7 +40,7 @@ const discoveryToken = object('BootstrapTokenDiscovery', {
 });
 
 /** The supported fields of kubeadm's configuration, by kind. All other fields are rejected. */
-const schemas = {
+export const schemas = {
   ClusterConfiguration: object('ClusterConfiguration', {
     ...typeMeta,
     controlPlaneEndpoint: text,
@@ -73,10 +73,11 @@ const listedHost = object('Host', {
   ssh: text,
   role: text,
   nodeIP: text,
+  dockerLiveRestore: pointer(boolean),
   nodeRegistration,
   ignorePreflightErrors: optional(list(string)),
 });
-const hostList = object('HostList', {
+export const hostList = object('HostList', {
   ...typeMeta,
   tarballs: optional(list(string)),
   kubeconfig: text,
@@ -168,6 +169,7 @@ function parseDocument(value: unknown, path: string, kinds: Kinds): { kind: stri
     throw new Error(`${path}: kind ${JSON.stringify(kind)} is not one of ${Object.keys(kinds).join(', ')}`);
   const { object: decoded, errors, strict } = decode<JsonMap>(schema, value);
   const problems = [...errors, ...strict].map(explain);
+  problems.push(...new Set(problems.flatMap((problem) => knownFields(name, schema, problem))));
   const fields = listFlags(decoded, '', problems);
   if (problems.length > 0) throw new Error(`${path}: ${name}: ${problems.join('; ')}`);
   return { kind: name, fields };
@@ -184,6 +186,20 @@ function explain(problem: string): string {
   const terms: Record<string, string> = { object: 'mapping', array: 'list', bool: 'boolean', float64: 'number' };
   const wanted = type.startsWith('[]') ? 'list' : type.startsWith('v1.') ? 'mapping' : (terms[type] ?? type);
   return `${field}: expected a ${wanted}, not a ${terms[found] ?? found}`;
+}
+
+/** Lists the fields beside an unknown one, and those of the mappings around it, where it may belong instead. */
+function knownFields(kind: string, root: ObjectSchema, problem: string): string[] {
+  const steps = /^unknown field "(.*)"$/.exec(problem)?.[1]?.split('.') ?? [];
+  const lists: string[] = [];
+  let schema: Schema | undefined = root;
+  for (const [index, step] of steps.entries()) {
+    if (schema?.type !== 'object') break;
+    lists.unshift(`${steps.slice(0, index).join('.') || kind} has ${Object.keys(schema.fields).join(', ')}`);
+    schema = schema.fields[step.replace(/\[\d+\]$/, '')]?.schema;
+    if (schema?.type === 'list') schema = schema.items;
+  }
+  return lists;
 }
 
 /** Checks all flags in a configuration, and converts them from the mapping of kubeadm's v1beta3 to the list of v1beta4. */
@@ -210,7 +226,9 @@ function readFlags(given: unknown, at: string, problems: string[]): unknown {
   if (!Array.isArray(given) || !given.every(isMap)) problems.push(`${at} must be a list of names and values`);
   else
     for (const [index, { name, value, ...others }] of given.entries()) {
-      problems.push(...Object.keys(others).map((key) => `unknown field "${at}[${index}].${key}"`));
+      problems.push(
+        ...Object.keys(others).map((key) => `unknown field "${at}[${index}].${key}" (a flag has name, value)`),
+      );
       checkText(`${at}[${index}].name`, name);
       checkText(`${at}[${index}].value`, value);
     }

@@ -6,7 +6,7 @@ import { defaultDockerEndpoint, dockerConfigurationPath } from '../host/paths.ts
 import { commandLineOf, readFileIfExists, signalProcess } from '../host/processes/proc.ts';
 import { gatherDockerEngine } from './engine-facts.ts';
 
-export const liveRestoreRemedy = `add "live-restore": true to ${dockerConfigurationPath}, and run "systemctl reload docker"; init and join do this with --docker-live-restore`;
+export const liveRestoreRemedy = `add "live-restore": true to ${dockerConfigurationPath}, and run "systemctl reload docker"; init and join do this with --docker-live-restore, or dockerLiveRestore in a hosts file`;
 
 const pidPath = '/var/run/docker.pid';
 const reloadTimeoutMs = 60_000;

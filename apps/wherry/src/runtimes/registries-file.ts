@@ -75,6 +75,7 @@ function fieldsOf(value: unknown, path: string, known?: readonly string[]): Reco
   if (value === undefined || value === null) return {};
   if (!isMap(value)) throw new Error(`${path || 'the file'} must be a map`);
   const unknown = Object.keys(value).find((name) => known?.includes(name) === false);
-  if (unknown !== undefined) throw new Error(`unknown field "${path}${path && '.'}${unknown}"`);
+  if (unknown !== undefined)
+    throw new Error(`unknown field "${path}${path && '.'}${unknown}" (${path || 'the file'} has ${known?.join(', ')})`);
   return value;
 }

@@ -14,7 +14,7 @@ test('mirrors keep their order, and an empty file has no settings', () => {
 });
 
 test.each([
-  ['mirror: {}', 'unknown field "mirror"'],
+  ['mirror: {}', 'unknown field "mirror" (the file has mirrors, configs)'],
   ['- a', 'the file must be a map'],
   ['mirrors: {"../etc": {endpoint: []}}', 'mirrors: "../etc" is not HOST or HOST:PORT'],
   ['mirrors: {a.io: {endpoint: "https://b"}}', 'mirrors[a.io].endpoint must be a list of URLs'],

@@ -1,7 +1,7 @@
 import { parseBootstrapToken } from '../../certs/bootstrap/token.ts';
 import { configurationVersion } from '../../config/cluster-configuration.ts';
 import type { Progress } from '../../host/progress.ts';
-import type { HostsFile } from './hosts-file.ts';
+import type { HostsFile, ListedHost } from './hosts-file.ts';
 import type { Plan, PlannedHost } from './plan.ts';
 import { changeHost, onEachHost, runOnHost } from './ssh.ts';
 import { installTarball } from './tarball.ts';
@@ -41,17 +41,23 @@ export async function addHosts(
   await runOnHost(first, ['wherry token delete "$1"'], { args: [parseBootstrapToken(bootstrapToken.token).id] });
 }
 
+/** Returns the flags of `init` and `join` for the fields that their configuration file lacks. */
+export function setUpFlags({ nodeIP, dockerLiveRestore, ignorePreflightErrors = [] }: ListedHost): string[] {
+  const flags = ignorePreflightErrors.map((check) => `--ignore-preflight-errors=${check}`);
+  if (nodeIP !== undefined) flags.push(`--node-ip=${nodeIP}`);
+  if (dockerLiveRestore) flags.push('--docker-live-restore');
+  return flags;
+}
+
 function setUp(host: PlannedHost, fields: object, cluster?: HostsFile['cluster']): Promise<string[]> {
-  const { action, nodeName, nodeIP, nodeRegistration, ignorePreflightErrors = [] } = host;
+  const { action, nodeName, nodeRegistration } = host;
   const own = {
     apiVersion: configurationVersion,
     nodeRegistration: { ...nodeRegistration, name: nodeName },
     ...fields,
   };
-  const flags = ignorePreflightErrors.map((check) => `--ignore-preflight-errors=${check}`);
-  if (nodeIP !== undefined) flags.push(`--node-ip=${nodeIP}`);
   const documents = [own, cluster ?? []].flat().map((document) => JSON.stringify(document));
-  return changeHost(host, [action, '--config=/dev/stdin', ...flags], documents.join('\n---\n'));
+  return changeHost(host, [action, '--config=/dev/stdin', ...setUpFlags(host)], documents.join('\n---\n'));
 }
 
 async function createToken(

@@ -14,6 +14,8 @@ export interface HostState {
   authorities: string[];
   /** The version of the command `wherry`; empty if there is none. */
   installed: string;
+  /** Whether /var/lib/wherry describes any daemon. */
+  hasServices: boolean;
   /** The installed versions that daemons use. */
   running: string[];
   /** Whether an upgrade has begun and not ended. */
@@ -41,6 +43,7 @@ const commands = [
   '{ test -x $prefix/bin/wherry && readlink $lib/current; } | line',
   'for value in "$running" "$mark" "$previous"; do echo "$value" | line; done',
   'first "$lib/$previous/formats" | line',
+  'first /var/lib/wherry/services/*.json | line',
 ];
 
 export async function readHostState(target: SshTarget): Promise<HostState> {
@@ -56,6 +59,7 @@ export async function readHostState(target: SshTarget): Promise<HostState> {
     mark,
     previous = '',
     formats,
+    service = '',
   ] = lines.map((line) => Buffer.from(line, 'base64').toString().trim());
   try {
     return {
@@ -65,6 +69,7 @@ export async function readHostState(target: SshTarget): Promise<HostState> {
       record: record ? (JSON.parse(record) as HostState['record']) : undefined,
       authorities: caCertHashes(ca),
       installed,
+      hasServices: service !== '',
       running: running ? running.split('\n') : [],
       isUpgrading: mark !== '',
       previous,

@@ -23,6 +23,7 @@ function empty(ssh: string, more: Partial<FoundHost> = {}): FoundHost {
     arch: 'amd64',
     record: undefined,
     authorities: [],
+    hasServices: true,
     ...versions,
     ...more,
   };
@@ -62,6 +63,7 @@ test.for<[string, FoundHost[]]>([
   ['b has the same node name as a', [empty('a'), empty('b', { hostname: 'A' })]],
   ['a needs one tarball for "arm64"', [empty('a', { arch: 'arm64' })]],
   ['newer than the tarball', [member('a', { running: ['0.11.0-c'] })]],
+  ['mount the disk of /var/lib/wherry', [member('a', { running: [], hasServices: false })]],
   ['neither from the tarball', [member('a', { running: [] })]],
 ])('refuses: %s', ([message, hosts]) => {
   expect(() => plan(...hosts)).toThrow(message);

@@ -94,8 +94,10 @@ function membershipProblem(host: PlannedHost, first: PlannedHost): string | unde
   return `belongs to another cluster than ${first.ssh}; ${remedy}${missed}`;
 }
 
-function versionProblem({ record, running, tarball }: PlannedHost): string | undefined {
+function versionProblem({ record, hasServices, running, tarball }: PlannedHost): string | undefined {
   if (record?.complete !== true) return undefined;
+  if (!hasServices)
+    return 'has lost its files in /var/lib/wherry/services; mount the disk of /var/lib/wherry, and run "wherry restart" on that host';
   if (running.length === 0) return 'runs Wherry neither from the tarball in /usr/local nor from the Debian package';
   const newer = running.find((one) => isNewerVersion(one, tarball.version));
   return newer && `runs ${JSON.stringify(newer)}, which is newer than the tarball`;

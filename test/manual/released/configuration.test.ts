@@ -4,7 +4,11 @@ import { parseFlags } from '@wherry/daemon';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { parseEncryptionConfiguration } from '../../../apps/apiserver/src/storage/encryption/configuration.ts';
-import { parseClusterConfiguration, parseConfiguration } from '../../../apps/wherry/src/config/configuration-file.ts';
+import {
+  parseClusterConfiguration,
+  parseConfiguration,
+  parseHostsConfiguration,
+} from '../../../apps/wherry/src/config/configuration-file.ts';
 import { parsePage } from '../../harness/pages/markdown.ts';
 import { daemons } from './daemons.ts';
 import { describeReleased, isFirstVersion, ReleasedFiles } from './released-files.ts';
@@ -59,11 +63,15 @@ describeReleased('configuration files written for a released version', (commit) 
       .filter(({ text }) => text.includes('apiVersion: wherry.io/v1'))
       .map(({ text }) => fileIn(text));
     expect(texts.length).toBeGreaterThan(0);
-    for (const text of texts) expect(parseConfiguration(text, 'file').cluster, text).toBeDefined();
+    for (const text of texts) {
+      const read = text.includes('kind: HostList') ? parseHostsConfiguration : parseConfiguration;
+      expect(read(text, 'file').cluster, text).toBeDefined();
+    }
   });
 
   test('the configuration that `wherry init` stored in the cluster is read', async () => {
-    const module = `apps/wherry/src/${isFirstVersion(commit) ? 'cluster' : 'init'}/cluster-configuration.ts`;
+    // The file has moved between the versions.
+    const module = globSync('apps/wherry/src/*/cluster-configuration.ts', { cwd: sources.folder })[0]!;
     const configuration = (await sources.load<() => unknown>(module, 'defaultClusterConfiguration'))();
     expect(parseClusterConfiguration(stringify(configuration))).toMatchObject(configuration as object);
   });

@@ -221,7 +221,7 @@ module.exports = {
       comment: 'wherry etcd: the messages of the etcd v3 API, backups and data directories; never a running store.',
       severity: 'error',
       from: { path: '^apps/(wherry|compose)/' },
-      to: { path: '^packages/store/', pathNot: '^packages/store/src/(etcd-proto/|(backup(-files)?|first-start)\\.ts$)' },
+      to: { path: '^packages/store/', pathNot: '^packages/store/src/(etcd-proto/|(backup(-files|-directory)?|first-start)\\.ts$)' },
     },
     {
       name: 'no-io-in-api-and-apimachinery',

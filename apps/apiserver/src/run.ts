@@ -102,5 +102,14 @@ async function startBackups(member: Store, { flags, log, signal }: ApiserverCont
   const { backupInterval: intervalMs, backupDir: directory, backupRetention: retention, etcdName: name } = flags;
   if (intervalMs === 0) return;
   const { runScheduledBackups } = await import('./storage/scheduled-backups.ts');
-  await runScheduledBackups({ member, name, directory, intervalMs, retention, log, signal });
+  await runScheduledBackups({
+    member,
+    name,
+    directory,
+    dataDirectory: flags.dataDir,
+    intervalMs,
+    retention,
+    log,
+    signal,
+  });
 }

@@ -8,8 +8,12 @@ export const backupRecordName = 'scheduled-backup.json';
 export interface BackupRecord {
   version: 1;
   succeededAtMs?: number | undefined;
-  /** The failure of the last attempt. */
-  failure?: { atMs: number; message: string };
+  /** The failure of the last attempt. With `isPartial`, the file is saved and copied, but lacks volumes. */
+  failure?: { atMs: number; message: string; isPartial?: boolean } | undefined;
+  /** The first warnings of the latest backup. */
+  warnings?: string[];
+  /** Whether a version that records its backup directory has written this record. */
+  knowsDirectory?: boolean;
 }
 
 /** A damaged record counts as missing, because the next backup writes it again. */

@@ -37,3 +37,19 @@ export function delayUntilNextBackup(backups: readonly BackupFile[], intervalMs:
   const latest = backups.find(({ atMs }) => atMs <= nowMs);
   return latest === undefined ? 0 : Math.max(0, latest.atMs + intervalMs - nowMs);
 }
+
+/**
+ * Returns the backups beyond the retention. Those with a later one in the same interval go first, so that additional
+ * backups never displace the only one of an earlier day.
+ * @param backups the backup that has just been made, and then the others, the newest first
+ */
+export function findExpiredBackups(
+  backups: readonly BackupFile[],
+  intervalMs: number,
+  retention: number,
+): BackupFile[] {
+  const intervals = [...Map.groupBy(backups, ({ atMs }) => Math.floor(atMs / intervalMs)).values()];
+  const latest = intervals.flatMap((group) => group.slice(0, 1));
+  const additional = intervals.flatMap((group) => group.slice(1));
+  return [...latest, ...additional].slice(retention);
+}

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { flushFolder, leavingFreeSpace } from '@wherry/basics';
-import { backupErrorFileName, backupFileName, findBackupsOfMember } from './backup-files.ts';
+import { backupErrorFileName, backupFileName, findBackupsOfMember, findExpiredBackups } from './backup-files.ts';
 import { readOldestValue } from './disk/snapshot.ts';
 
 /** The scheduled backups of one member, in one format. */
@@ -11,6 +11,9 @@ export interface BackupRotation {
   readonly member: string;
   /** The number of backups to keep. */
   readonly retention: number;
+  readonly intervalMs: number;
+  /** The names of backups that stay beyond the retention. */
+  readonly needed?: readonly string[];
   /** Additional space to leave on the disk. */
   readonly reservedBytes?: number;
   /** Rejects if a file is damaged. */
@@ -20,7 +23,7 @@ export interface BackupRotation {
 }
 
 /**
- * Writes and verifies a backup, and then deletes the oldest ones of the same member, cluster and format. The directory
+ * Writes and verifies a backup, and then deletes expired ones of the same member, cluster and format. The directory
  * must exist. Returns the path of the backup.
  */
 export async function addBackup(rotation: BackupRotation, content: AsyncIterable<Uint8Array>): Promise<string> {
@@ -57,18 +60,20 @@ export async function recordBackupError(
 }
 
 async function removeOldBackups(rotation: BackupRotation, newest: string): Promise<void> {
-  const { directory, member, retention } = rotation;
+  const { directory, member, retention, intervalMs, needed = [] } = rotation;
   // A file that cannot be identified is kept.
   const identify = (path: string) => rotation.identify(path).catch(() => undefined);
   const cluster = await identify(newest);
   if (cluster === undefined) return;
-  // The new backup always stays, although others have later times after a correction of the clock.
-  let count = 1;
-  for (const { name } of findBackupsOfMember(member, await readdir(directory))) {
-    const path = join(directory, name);
-    if (path === newest || (await identify(path)) !== cluster) continue;
-    if (++count > retention) await rm(path, { force: true });
+  const own = [];
+  for (const backup of findBackupsOfMember(member, await readdir(directory))) {
+    const path = join(directory, backup.name);
+    // The new backup always stays, although others have later times after a correction of the clock.
+    if (path === newest) own.unshift(backup);
+    else if ((await identify(path)) === cluster) own.push(backup);
   }
+  for (const { name } of findExpiredBackups(own, intervalMs, retention))
+    if (!needed.includes(name)) await rm(join(directory, name), { force: true });
 }
 
 /**

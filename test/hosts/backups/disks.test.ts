@@ -65,3 +65,27 @@ test('the memory does not grow with the size of a volume', async () => {
     expect(Number(await sh(`/usr/bin/time -f %M -o peak ${command} >&2; cat peak`))).toBeLessThan(400 * 1024);
   await sh('cmp $V/file $V.before-restore-*/file; rm -r saved state');
 });
+
+test('a volume that is too large for the disk is left out, and the others are saved', async () => {
+  await useSmallDisk();
+  // The disk fills while the small volume has given more bytes than the large one.
+  const large = 'state/local-path/pvc-ffffffff-ffff-ffff-ffff-ffffffffffff';
+  await sh(`mkdir ${large}; head -c 20M /dev/urandom > $V/file; head -c 50M /dev/urandom > ${large}/file`);
+  await expect(sh(backup)).rejects.toThrow(/ffff was not saved: .* is too full/);
+  expect(await sh(`rm -r state; ${restore} 2>&1; test -s $V/file`)).toMatch(/this backup lacks \S+ffff;/);
+});
+
+test('a volume that does not fit returns with the printed command when there is room', async () => {
+  await useSmallDisk();
+  const message = await sh(`head -c 40M /dev/urandom > $V/file; mkdir -p state/kubelet/persistent-volumes
+    printf '{"path":"%s","claim":"shop/db"}' $V > state/kubelet/persistent-volumes/$(basename $V)
+    ${backup}; ! ${restore} 2>&1`);
+  await sh(`truncate --size=1 $V/file; "$W" ${message.split('run: wherry ')[1]}`);
+  expect(await sh('stat -c %s $V/file')).toBe(`${40 * 2 ** 20}\n`);
+});
+
+test('a folder so deep that it would crash tar stops neither the backup nor the restore', async () => {
+  await sh(`cd $V; echo kept > file; perl -e 'mkdir "d" and chdir "d" for 1..30000'`);
+  expect(await sh(`${backup} 2>&1`)).toContain('too long');
+  expect(await sh(`rm -rf $V; ${restore}; cat $V/file; rm -rf $V`)).toBe('kept\n');
+});

@@ -12,8 +12,12 @@ const maxArchiveBytes = 1 << 28;
  * Defines a group of tests for each released version, which they read from the history. Without it they are skipped, and
  * a message says why.
  */
-export function describeReleased(title: string, define: (commit: string) => void): void {
-  for (const commit of releasedCommits) {
+export function describeReleased(
+  title: string,
+  define: (commit: string) => void,
+  commits: readonly string[] = releasedCommits,
+): void {
+  for (const commit of commits) {
     const name = `${title} (${commit})`;
     if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: checkoutRoot }).status === 0) {
       describe(name, () => define(commit));

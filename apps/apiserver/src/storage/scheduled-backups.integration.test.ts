@@ -5,6 +5,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
@@ -14,7 +15,7 @@ import { join } from 'node:path';
 import { createLogger } from '@wherry/daemon';
 import { openStore, type Store, openMemoryStore } from '@wherry/store';
 import { snapshotStatus } from '@wherry/store/backup';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { backupFileName, findBackupsOfMember } from '@wherry/store/backup-files';
 import { eventually } from '../../../../test/harness/wait.ts';
 import { type BackupOptions, runScheduledBackups } from './scheduled-backups.ts';
@@ -30,7 +31,16 @@ beforeEach(async () => {
   stop = new AbortController();
   const log = createLogger('test', { v: 0, file: join(folder, 'log') });
   const directory = join(folder, 'backups');
-  options = { member: store, name: 'a', directory, intervalMs: 1_200, retention: 2, log, signal: stop.signal };
+  options = {
+    member: store,
+    name: 'a',
+    dataDirectory: join(folder, 'store'),
+    directory,
+    intervalMs: 1_200,
+    retention: 2,
+    log,
+    signal: stop.signal,
+  };
 });
 afterEach(async () => {
   stop.abort();
@@ -109,4 +119,35 @@ test('a damaged backup is not kept', async () => {
   await eventually(() => expect(look()).toEqual(['wherry-a.error']));
   stop.abort();
   await running;
+});
+
+test('nothing is written to the mount point of a missing disk, also after a restart', async () => {
+  const directory = join(folder, 'usb');
+  options = { ...options, directory, intervalMs: 20 };
+  const first = runScheduledBackups(options);
+  await eventually(() => expect(own()).not.toEqual([]));
+  stop.abort();
+  await first;
+  renameSync(directory, join(folder, 'disk'));
+  mkdirSync(directory);
+  stop = new AbortController();
+  const failed = vi.spyOn(options.log, 'error');
+  const saved = vi.spyOn(options.log, 'info');
+  const second = runScheduledBackups({ ...options, signal: stop.signal });
+  await eventually(() => expect(failed.mock.calls.length + saved.mock.calls.length).toBeGreaterThan(1));
+  expect(files()).toEqual([]);
+  renameSync(join(folder, 'disk'), directory);
+  await eventually(() => expect(saved).toHaveBeenCalled());
+  stop.abort();
+  await second;
+});
+
+test('a failed backup is repeated only after a pause', async () => {
+  const times: number[] = [];
+  const backup = () => {
+    if (times.push(performance.now()) === 2) stop.abort();
+    return Promise.reject(new Error('the disk is full'));
+  };
+  await runScheduledBackups({ ...options, member: { backup }, intervalMs: 200 });
+  expect(times[1]! - times[0]!).toBeGreaterThan(150);
 });

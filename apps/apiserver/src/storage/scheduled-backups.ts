@@ -1,16 +1,16 @@
 import { createReadStream } from 'node:fs';
-import { mkdir, readdir } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from '@wherry/daemon';
 import type { Store } from '@wherry/store';
 import { snapshotStatus, addBackup, identifyCluster, recordBackupError } from '@wherry/store/backup';
+import { type BackupDirectory, prepareBackupDirectory } from '@wherry/store/backup-directory';
 import { findBackupsOfMember, delayUntilNextBackup } from '@wherry/store/backup-files';
 
-export interface BackupOptions {
+export interface BackupOptions extends BackupDirectory {
   readonly member: Pick<Store, 'backup'>;
   /** Name of the member, which is a part of the file names. */
   readonly name: string;
-  readonly directory: string;
   readonly intervalMs: number;
   /** Number of backups to keep. */
   readonly retention: number;
@@ -33,11 +33,13 @@ export async function runScheduledBackups(options: BackupOptions): Promise<void>
   const { directory, name, intervalMs, retention, log, signal } = options;
   const verify = (path: string) => snapshotStatus(createReadStream(path));
   const identify = (path: string) => identifyCluster(createReadStream(path));
-  const rotation = { directory, member: name, retention, verify, identify };
+  const rotation = { directory, member: name, intervalMs, retention, verify, identify };
   while (!signal.aborted) {
-    let delayMs = Math.min(retryMs, intervalMs);
+    let delayMs: number;
+    let hasDirectory = false;
     try {
-      await mkdir(directory, { recursive: true, mode: 0o700 });
+      prepareBackupDirectory(options);
+      hasDirectory = true;
       delayMs = delayUntilNextBackup(findBackupsOfMember(name, await readdir(directory)), intervalMs, Date.now());
       if (delayMs === 0) {
         const file = await addBackup(rotation, readBackup(options));
@@ -47,7 +49,8 @@ export async function runScheduledBackups(options: BackupOptions): Promise<void>
     } catch (error) {
       if (signal.aborted) return;
       log.error({ err: error, directory }, 'scheduled backup failed');
-      await recordBackupError(rotation, error);
+      if (hasDirectory) await recordBackupError(rotation, error);
+      delayMs = Math.min(retryMs, intervalMs);
     }
     // The sleep fails only if the signal is aborted, which also ends the loop.
     await sleep(Math.min(delayMs, maxSleepMs), undefined, { signal, ref: false }).catch(() => undefined);

@@ -51,8 +51,12 @@ export function reportOf(node: Node | undefined, plan: Plan): Partial<HostReport
   }
 }
 
+export function isRotating(paths: ClusterPaths): boolean {
+  return (readJsonFile<HostProgress>(progressPath(paths)).value?.stage ?? stages.drop) !== stages.drop;
+}
+
 export function checkRotation(paths: ClusterPaths): Finding[] {
-  if ((readJsonFile<HostProgress>(progressPath(paths)).value?.stage ?? stages.drop) === stages.drop) return [];
+  if (!isRotating(paths)) return [];
   const problem = 'the keys of the cluster are being replaced, and the old ones still count';
   return [{ check: 'authorities', ok: false, fatal: false, problem, remedy: rotateRemedy }];
 }

@@ -162,14 +162,16 @@ async function checkClocks(paths: ClusterPaths): Promise<Finding[]> {
 /** Checks the scheduled backups. Only root can read them, so other users get no findings. */
 async function checkScheduledBackups(paths: ClusterPaths): Promise<Finding[]> {
   if (process.getuid?.() !== 0) return [];
-  return (await checkBackups(paths, chooseDaemonManager(paths), new Date())).map(({ directory, count, problem }) => ({
-    check: 'backups',
-    ok: problem === undefined,
-    fatal: false,
-    found: `${count} in ${directory}`,
-    problem,
-    remedy: `check the free space of ${directory} and the log of the apiserver`,
-  }));
+  return (await checkBackups(paths, chooseDaemonManager(paths), new Date())).map(
+    ({ directory, count, problem, remedy }) => ({
+      check: 'backups',
+      ok: problem === undefined,
+      fatal: false,
+      found: `${count} in ${directory}`,
+      problem,
+      remedy,
+    }),
+  );
 }
 
 function tableRows({ check, ok, fatal, found, problem, remedy }: Finding): string[][] {

@@ -1,16 +1,19 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
+import type { VolumeRecord } from '@wherry/api';
 import { leavingFreeSpace } from '@wherry/basics';
 import { bool, CliError, defineCommand, string, UsageError } from '@wherry/command-line';
+import { goneDirectoryProblem } from '@wherry/store/backup-directory';
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import { describeVolume } from '../../host/files/local-volumes.ts';
 import { readHost } from '../../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { requireHost } from '../../host/single-host.ts';
 import { bytesReservedForPods, chooseVolumes } from '../../life-cycle/backups/choose-volumes.ts';
+import { describeOmitted, omittingFailedVolumes } from '../../life-cycle/backups/omit-volumes.ts';
 import { runScheduledBackup } from '../../life-cycle/backups/scheduled-backup.ts';
-import { makeBackup, makeVolumeBackup } from '../../store/backups/make-backup.ts';
+import { makeBackup, makeVolumeBackup, type VolumeSelection } from '../../store/backups/make-backup.ts';
 import { scheduleOf } from '../../store/backups/schedule.ts';
 import { writePrivateFile, readStore } from '../../store/read-store.ts';
 import { etcdConnectionFlags, requireArguments } from '../flags.ts';
@@ -55,24 +58,38 @@ wherry backup --volumes --claim=default/data-db-0 ~/db.backup`,
     const hasStore = claim === undefined && readHost(paths)?.role !== 'worker' && existsSync(join(paths.pki, 'ca.crt'));
     if (!hasStore && !hasVolumes)
       throw new CliError(`${paths.config} has no control plane; run the command on one, with its --home if it has one`);
+    const gone = goneDirectoryProblem({ directory: folder, dataDirectory: paths.kubeletRoot });
+    if (gone !== undefined) throw new CliError(gone);
     if (!existsSync(folder)) throw new CliError(`the directory ${folder} does not exist`);
     const volumes = hasVolumes ? chooseVolumes(paths, folder, claim) : [];
     if (!hasStore && volumes.length === 0) throw new CliError('this host has no local-path volumes');
 
-    const warn = (message: string): void => void io.stderr.write(`Warning: ${message}\n`);
-    const source = { volumes, near: path, now: io.now(), warn };
-    const content = hasStore
-      ? makeBackup(paths, { ...source, store: readStore(flags) })
-      : makeVolumeBackup(paths, source);
-    const chunks = leavingFreeSpace(folder, content, volumes.length > 0 ? bytesReservedForPods(paths, folder) : 0);
-    const bytes = await withPlainErrors(() => writePrivateFile(path, Readable.from(chunks, { signal: io.signal })));
-    out(`Backup saved at ${file} (${formatBytes(bytes)})\n`);
-    const keys = "the key of the cluster's certificate authority and all Secrets";
-    if (volumes.length === 0) return out(`It contains ${keys}, but no data of volumes.\n`);
-    out(`It contains ${hasStore ? `${keys}, and` : 'only'} these volumes:\n`);
-    for (const volume of volumes) out(`  ${describeVolume(volume)}\n`);
+    const save = async (selection: Required<VolumeSelection>) => {
+      const warnings: string[] = [];
+      const source = { ...selection, near: path, now: io.now(), warn: (message: string) => warnings.push(message) };
+      const content = hasStore
+        ? makeBackup(paths, { ...source, store: readStore(flags) })
+        : makeVolumeBackup(paths, source);
+      const reservedBytes = selection.volumes.length > 0 ? bytesReservedForPods(paths, folder) : 0;
+      const chunks = Readable.from(leavingFreeSpace(folder, content, reservedBytes), { signal: io.signal });
+      // The earlier file may have the last copy of an omitted volume.
+      const suffix = selection.omitted.length > 0 && existsSync(path) ? '.partial' : '';
+      const bytes = await writePrivateFile(path + suffix, chunks);
+      for (const warning of warnings) io.stderr.write(`Warning: ${warning}\n`);
+      out(`Backup saved at ${file}${suffix} (${formatBytes(bytes)})\n${describeContent(hasStore, selection.volumes)}`);
+      return selection;
+    };
+    const { omitted } = await withPlainErrors(() => omittingFailedVolumes(paths, { volumes, hasStore }, save));
+    if (omitted.length > 0) throw new CliError(describeOmitted(omitted));
   },
 });
+
+function describeContent(hasStore: boolean, volumes: readonly VolumeRecord[]): string {
+  const keys = "the key of the cluster's certificate authority and all Secrets";
+  if (volumes.length === 0) return `It contains ${keys}, but no data of volumes.\n`;
+  const lines = volumes.map((volume) => `  ${describeVolume(volume)}\n`);
+  return `It contains ${hasStore ? `${keys}, and` : 'only'} these volumes:\n${lines.join('')}`;
+}
 
 function backUpAsScheduled(paths: ClusterPaths): Promise<string> {
   const host = requireHost(paths);

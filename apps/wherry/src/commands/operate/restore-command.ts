@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { type CommandSpec, defineCommand, list, string, bool, UsageError } from '@wherry/command-line';
+import { CliError, type CommandSpec, defineCommand, list, string, bool, UsageError } from '@wherry/command-line';
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
@@ -46,7 +46,7 @@ wherry restore --volumes --claim=default/data-db-0 --overwrite ~/wherry.backup`,
   },
   run: async (invocation) => {
     const [file] = requireArguments(invocation, ['backup file']);
-    const { flags, io, out, changed } = invocation;
+    const { flags, io, out, changed, session } = invocation;
     requireRoot('wherry restore');
     const options = {
       file: resolve(io.cwd, file),
@@ -56,6 +56,8 @@ wherry restore --volumes --claim=default/data-db-0 --overwrite ~/wherry.backup`,
       ignorePreflightErrors: flags['ignore-preflight-errors'],
       liveRestore: flags['docker-live-restore'],
       volumes: !changed('volumes'),
+      onFailedVolumes: (problems: string[]) =>
+        session.deferredErrors.push(...problems.map((text) => new CliError(text))),
     };
     const claim = changed('claim') ? flags.claim : undefined;
     const onlyVolumes = flags.volumes || claim !== undefined;

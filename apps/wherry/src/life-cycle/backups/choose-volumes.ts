@@ -1,25 +1,21 @@
-import { statfsSync, statSync } from 'node:fs';
+import { existsSync, statfsSync, statSync } from 'node:fs';
 import type { VolumeRecord } from '@wherry/api';
-import { shellWord } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
+import { missingDataProblem } from '../../checks/cluster/check-backups.ts';
 import { evictionThresholdBytes } from '../../checks/eviction-check.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
-import { describeVolume, listLocalVolumes, volumeRecordPath } from '../../host/files/local-volumes.ts';
+import { describeVolume, listLocalVolumes } from '../../host/files/local-volumes.ts';
 import { realPathOf } from '../../host/files/mounts.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
 
 /** Returns the volumes for a backup in a folder: all of this host, or that of one claim. */
 export function chooseVolumes(paths: ClusterPaths, folder: string, claim?: string): VolumeRecord[] {
+  const problem = missingDataProblem(paths);
+  if (problem !== undefined) throw new CliError(problem);
   const volumes = ofClaim(listLocalVolumes(paths), claim, 'this host');
   for (const volume of volumes) {
-    const path = realPathOf(volume.path);
-    // Backups without the volume would replace those that have its last copy.
-    if (path === undefined)
-      throw new CliError(
-        `${describeVolume(volume)} is missing. Mount its disk or restore it. If you no longer need it, run: rm ${shellWord(volumeRecordPath(paths, volume))}`,
-      );
-    if (`${realPathOf(folder)}/`.startsWith(`${path}/`))
+    if (existsSync(volume.path) && `${realPathOf(folder)}/`.startsWith(`${realPathOf(volume.path)}/`))
       throw new CliError(`${folder} is inside ${describeVolume(volume)}, so the backup would contain itself`);
   }
   return volumes;

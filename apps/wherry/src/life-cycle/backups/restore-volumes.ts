@@ -1,34 +1,30 @@
 import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { VolumeRecord } from '@wherry/api';
-import { flushFolder, leavingFreeSpace, runProgram } from '@wherry/basics';
+import { flushFolder, leavingFreeSpace, runProgram, shellWord } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
+import { missingDataProblem } from '../../checks/cluster/check-backups.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';
 import {
   describeVolume,
   isClaimDirectory,
   isMountedAnywhere,
-  listLocalVolumes,
   recordRestoredVolume,
 } from '../../host/files/local-volumes.ts';
 import { mountPoints, realPathOf } from '../../host/files/mounts.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
+import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { readEntries, verifyBackup, volumeEntry } from '../../store/backups/archive.ts';
+import { type BackupManifest, readEntries, verifyBackup, volumeEntry } from '../../store/backups/archive.ts';
 import { lockBackups } from '../../store/backups/schedule.ts';
 import { unpackVolume } from '../../store/backups/volume-tar.ts';
-import { ofClaim } from './choose-volumes.ts';
+import { placeVolumes, type Target } from './place-volumes.ts';
 
 const diskTimeoutMs = 3_600_000;
-
-/** A directory of this host, and the entry of the backup that it gets. */
-interface Target extends VolumeRecord {
-  entry: string;
-}
 
 /**
  * Restores the volumes in a backup to their directories. With `claim`, the data goes to the current volume of that
  * claim, which may have been created again. Nothing is changed until the file and all directories are checked.
+ * A volume that fails afterwards does not stop the others.
  */
 export async function restoreVolumes(
   paths: ClusterPaths,
@@ -36,39 +32,69 @@ export async function restoreVolumes(
   { claim, overwrite }: { claim?: string | undefined; overwrite: boolean },
 ): Promise<void> {
   if (!existsSync(file)) throw new CliError(`there is no file ${file}`);
-  const { volumes } = await verifyBackup(file);
-  if (volumes === undefined) throw new CliError(`${file} contains no volumes`);
-  const current = listLocalVolumes(paths).findLast((volume) => volume.claim === claim);
-  const targets = ofClaim(volumes, claim, file).map((volume) => ({
-    ...(current ?? volume),
-    entry: volumeEntry(volume),
-  }));
-  await unpackAll(paths, file, targets, overwrite);
+  const manifest = await verifyBackup(file);
+  warnOfOmitted(manifest);
+  if (manifest.volumes === undefined) throw new CliError(`${file} contains no volumes`);
+  const problem = missingDataProblem(paths);
+  if (problem !== undefined) new Progress().warn(`${problem} and run this command again, unless the disk is new`);
+  failOnProblems(await unpackAll(paths, file, await placeVolumes(paths, manifest, claim), overwrite));
 }
 
-/** Restores the volumes of a verified backup on a host without a cluster, which may have newer data from before a reset. */
+/**
+ * Restores the volumes of a verified backup on a host without a cluster, which may have newer data from before a reset.
+ * @returns a message for each volume that has failed
+ */
 export async function restoreMissingVolumes(
   paths: ClusterPaths,
   file: string,
   volumes: readonly VolumeRecord[],
-): Promise<void> {
+): Promise<string[]> {
   const targets: Target[] = [];
   for (const volume of volumes) {
     if (hasData(volume.path)) new Progress().warn(`${describeVolume(volume)} has data, and stays as it is`);
     else targets.push({ ...volume, entry: volumeEntry(volume) });
   }
-  if (targets.length > 0) await unpackAll(paths, file, targets, false);
+  return targets.length === 0 ? [] : await unpackAll(paths, file, targets, false);
 }
 
-async function unpackAll(paths: ClusterPaths, file: string, targets: Target[], overwrite: boolean): Promise<void> {
+export function warnOfOmitted({ omitted = [] }: BackupManifest): void {
+  for (const volume of omitted)
+    new Progress().warn(`this backup lacks ${describeVolume(volume)}; restore it from an earlier one`);
+}
+
+/** Returns a message for each volume that has failed. */
+async function unpackAll(paths: ClusterPaths, file: string, targets: Target[], overwrite: boolean): Promise<string[]> {
   using _lock = await lockBackups(paths);
   failOnProblems(targets.flatMap((target) => targetProblems(target, overwrite)));
-  for await (const { name, content } of readEntries(file)) {
-    const target = targets.find(({ entry }) => entry === name);
-    if (target === undefined) continue;
-    await new Progress().step(describeVolume(target), () => replaceDirectory(target, content, overwrite));
-    recordRestoredVolume(paths, { path: target.path, claim: target.claim }, targets.indexOf(target));
+  const failures: string[] = [];
+  const waiting = new Map(targets.map((target) => [target.entry, target]));
+  while (waiting.size > 0) {
+    const countBefore = waiting.size;
+    for await (const { name, content } of readEntries(file)) {
+      const target = waiting.get(name);
+      if (target === undefined) continue;
+      waiting.delete(name);
+      // With its record, a volume that fails counts as missing, so scheduled backups keep its last copy.
+      recordRestoredVolume(paths, { path: target.path, claim: target.claim }, targets.indexOf(target));
+      try {
+        await new Progress().step(describeVolume(target), () => replaceDirectory(target, content, overwrite));
+      } catch (error) {
+        failures.push(
+          `${describeVolume(target)} was not restored: ${(error as Error).message}${retryAdvice(paths, file, target, overwrite)}`,
+        );
+        // The reader cannot go on from the middle of an entry, so the file is opened again.
+        break;
+      }
+    }
+    if (waiting.size === countBefore) return [...failures, `${file} lacks ${[...waiting.keys()].join(', ')}`];
   }
+  return failures;
+}
+
+function retryAdvice(paths: ClusterPaths, file: string, { claim }: Target, overwrite: boolean): string {
+  if (claim === '') return '';
+  const args = `restore --claim=${shellWord(claim)}${overwrite ? ' --overwrite' : ''} ${shellWord(file)}`;
+  return `. To try it again, run: ${commandFor(paths, args)}`;
 }
 
 function targetProblems(target: Target, overwrite: boolean): string[] {
@@ -98,7 +124,8 @@ async function replaceDirectory(
   mkdirSync(dirname(dirname(path)), { recursive: true });
   mkdirSync(data, { recursive: true, mode: 0o700 });
   try {
-    await unpackVolume(data, leavingFreeSpace(dirname(path), archive));
+    const warn = (problem: string) => new Progress().warn(`files in ${describeVolume(target)} ${problem}`);
+    await unpackVolume(data, leavingFreeSpace(dirname(path), archive), warn);
     await runProgram('sync', ['--file-system', staging], { timeoutMs: diskTimeoutMs });
     // A pod may have started in the meantime.
     failOnProblems(targetProblems(target, overwrite));

@@ -1,31 +1,28 @@
-import { mkdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import {
-  type BackupRecord,
-  backupRecordName,
-  checkOnlyRootCanWrite,
-  type ProgramError,
-  readBackupRecord,
-  runProgram,
-  writeFileAtomically,
-} from '@wherry/basics';
+import type { VolumeRecord } from '@wherry/api';
+import { checkOnlyRootCanWrite, type ProgramError, runProgram } from '@wherry/basics';
 import { addBackup, identifyCluster } from '@wherry/store/backup';
 import { findReplacementProblems } from '../../checks/check-restart.ts';
+import { missingDataProblem } from '../../checks/cluster/check-backups.ts';
 import { controlPlanesOf, type Host } from '../../config/host.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { readAuthority, readStoreSnapshot, verifyBackup } from '../../store/backups/archive.ts';
-import { makeBackup, makeVolumeBackup } from '../../store/backups/make-backup.ts';
+import { readManifest, readStoreSnapshot, verifyBackup } from '../../store/backups/archive.ts';
+import { makeBackup, makeVolumeBackup, type VolumeSource } from '../../store/backups/make-backup.ts';
 import { verifyRestorable } from '../../store/backups/restore-plan.ts';
-import { type BackupSchedule, lockBackups } from '../../store/backups/schedule.ts';
+import { type BackupSchedule, findScheduledBackups, lockBackups } from '../../store/backups/schedule.ts';
 import { readStore } from '../../store/read-store.ts';
+import { openBackupDirectory } from './backup-directory.ts';
 import { bytesReservedForPods, chooseVolumes } from './choose-volumes.ts';
+import { describeOmitted, omittingFailedVolumes } from './omit-volumes.ts';
+import { writeBackupRecord } from './write-record.ts';
 
 const commandTimeoutMs = 4 * 3_600_000;
 const maxDetailLength = 500;
+const maxRecordedWarnings = 5;
 
 /**
  * Makes a scheduled backup, runs the owner's command for it, and records the outcome. Returns the path of the backup.
@@ -38,28 +35,54 @@ export async function runScheduledBackup(
   existing?: string,
 ): Promise<string> {
   using _lock = await lockBackups(paths);
+  let isPartial = false;
   try {
-    const path = existing ?? (await addToDirectory(paths, host, schedule));
+    const path = existing ?? (await save(paths, host, schedule));
+    // The command may move the file away.
+    const manifest = await readManifest(path);
     if (schedule.command !== undefined) await runCommand(schedule.command, path);
-    await record(paths, { version: 1, succeededAtMs: Date.now() });
+    const { omitted = [] } = manifest ?? {};
+    isPartial = omitted.length > 0;
+    if (isPartial) throw new Error(`everything else is saved, but ${describeOmitted(omitted)}`);
+    await writeBackupRecord(paths, { succeededAtMs: Date.now(), failure: undefined });
     return path;
   } catch (error) {
     const { message } = error as Error;
-    await record(paths, { version: 1, ...readBackupRecord(paths.kubeletRoot), failure: { atMs: Date.now(), message } });
+    await writeBackupRecord(paths, { failure: { atMs: Date.now(), message, isPartial } });
     throw new Error(`the scheduled backup failed: ${message}`, { cause: error });
   }
 }
 
-/** Adds a backup to the directory of a schedule, and deletes the oldest ones. */
-async function addToDirectory(paths: ClusterPaths, host: Host, schedule: BackupSchedule): Promise<string> {
-  const { directory } = schedule;
-  await mkdir(directory, { recursive: true, mode: 0o700 });
+async function save(paths: ClusterPaths, host: Host, schedule: BackupSchedule): Promise<string> {
+  const problem = missingDataProblem(paths);
+  if (problem !== undefined) throw new Error(problem);
+  const directory = await openBackupDirectory(paths, host);
   const volumes = schedule.volumes ? chooseVolumes(paths, directory) : [];
-  const source = { volumes, now: new Date(), warn };
-  const rotation = { ...schedule, reservedBytes: volumes.length > 0 ? bytesReservedForPods(paths, directory) : 0 };
+  return omittingFailedVolumes(paths, { volumes, hasStore: host.role !== 'worker' }, async (selection) => {
+    const warnings: string[] = [];
+    const source = { ...selection, now: new Date(), warn: (message: string) => warnings.push(message) };
+    const path = await addToDirectory(paths, host, schedule, source);
+    for (const warning of warnings) new Progress().warn(warning);
+    await writeBackupRecord(paths, { warnings: warnings.slice(0, maxRecordedWarnings) });
+    return path;
+  });
+}
+
+/** Adds a backup to the directory of a schedule, and deletes expired ones. */
+async function addToDirectory(
+  paths: ClusterPaths,
+  host: Host,
+  schedule: BackupSchedule,
+  source: Required<VolumeSource>,
+): Promise<string> {
+  const { directory } = schedule;
+  const reservedBytes = source.volumes.length > 0 ? bytesReservedForPods(paths, directory) : 0;
+  const rotation = { ...schedule, reservedBytes, needed: await findLastCopies(schedule, source.omitted) };
   const [plane] = controlPlanesOf(host);
-  if (plane === undefined)
+  if (plane === undefined) {
+    const readAuthority = async (path: string) => (await readManifest(path))?.authority;
     return addBackup({ ...rotation, verify: verifyBackup, identify: readAuthority }, makeVolumeBackup(paths, source));
+  }
   await requireWorkingKeys(paths, host);
   const store = readStore({ pki: paths.pki, endpoints: [plane.clientUrl] });
   const verify = (path: string) => verifyRestorable(path, paths);
@@ -81,14 +104,18 @@ async function runCommand(command: string, backup: string): Promise<void> {
   });
 }
 
-async function record({ kubeletRoot }: ClusterPaths, outcome: BackupRecord): Promise<void> {
-  await writeFileAtomically(join(kubeletRoot, backupRecordName), JSON.stringify(outcome)).catch(({ message }: Error) =>
-    warn(`the outcome of the backup was not recorded: ${message}`),
-  );
-}
-
-function warn(message: string): void {
-  new Progress().warn(message);
+/** Returns the name of the newest backup of each volume. */
+async function findLastCopies({ directory, member }: BackupSchedule, volumes: VolumeRecord[]): Promise<string[]> {
+  const names: string[] = [];
+  const wanted = new Set(volumes.map(({ path }) => path));
+  for (const { name } of await findScheduledBackups(directory, member, true)) {
+    if (wanted.size === 0) break;
+    const manifest = await readManifest(join(directory, name)).catch(({ message }: Error) =>
+      new Progress().warn(`the backup ${name} cannot be read: ${message}`),
+    );
+    for (const { path } of manifest?.volumes ?? []) if (wanted.delete(path)) names.push(name);
+  }
+  return names;
 }
 
 /** Backups whose keys of encryption cannot decrypt them must not replace those that can. Other flags do not matter. */

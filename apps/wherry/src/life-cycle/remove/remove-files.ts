@@ -1,6 +1,7 @@
 import { existsSync, globSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { backupRecordName, isTemporaryName } from '@wherry/basics';
+import { directoryRecordName } from '@wherry/store/backup-directory';
 import { imageRecordPath } from '../../add-ons/images/image-record.ts';
 import { upRuntimePath } from '../../host/choose-runtime.ts';
 import { realPathOf, removeFolder } from '../../host/files/mounts.ts';
@@ -35,7 +36,13 @@ export function removeFiles({ paths, customHome, deleteVolumes, root }: RemovalO
   for (const name of names.filter((one) => stateFolders.test(one))) removeFolder(join(paths.state, name));
   const kubelet = paths.kubeletRoot;
   // The other folders of plugins/ belong to drivers, and can contain the data of volumes.
-  for (const name of ['pulled-images.json', 'image-pull-records.json', backupRecordName, 'plugins/kubernetes.io'])
+  for (const name of [
+    'pulled-images.json',
+    'image-pull-records.json',
+    backupRecordName,
+    directoryRecordName,
+    'plugins/kubernetes.io',
+  ])
     removeFolder(join(kubelet, name));
   for (const folder of [paths.config, paths.state, kubelet].filter((one) => existsSync(one)))
     for (const name of readdirSync(folder).filter(isTemporaryName)) removeFolder(join(folder, name));

@@ -23,7 +23,8 @@ import { chooseUpRuntime } from '../../runtimes/ensure-runtime.ts';
 import { readStoreSnapshot } from '../../store/backups/archive.ts';
 import { isBackupFile } from '../../store/backups/backup-head.ts';
 import { type RestorePlan, verifyRestorable } from '../../store/backups/restore-plan.ts';
-import { restoreMissingVolumes } from '../backups/restore-volumes.ts';
+import { inheritBackupDirectory } from '../backups/backup-directory.ts';
+import { restoreMissingVolumes, warnOfOmitted } from '../backups/restore-volumes.ts';
 import { firstControlPlane } from '../create/init.ts';
 import { checkUpHost } from '../create/up.ts';
 import { workerInstructions } from '../maintenance/move-host.ts';
@@ -43,6 +44,8 @@ export interface RestoreOptions {
   liveRestore: boolean;
   /** Whether to restore the volumes in the file too. */
   volumes: boolean;
+  /** Receives a message for each volume that has failed. The cluster is restored without these. */
+  onFailedVolumes(problems: string[]): void;
 }
 
 /**
@@ -61,17 +64,19 @@ export async function restore(options: RestoreOptions): Promise<string> {
   const { manifest, revision, plan } = await verifyRestorable(file, paths);
   failOnProblems(occupiedHostProblems(paths, plan));
   const done = `\nThe cluster is restored as it was at ${manifest.createdAt}.\n`;
+  warnOfOmitted(manifest);
   const volumes = options.volumes ? (manifest.volumes ?? []) : [];
   const progress = new Progress();
   const unpackAndStart = async (host: Host, servers?: readonly string[]): Promise<void> => {
     await progress.step('keys', async () => writeFiles(plan));
     const data = { revision, snapshot: () => readStoreSnapshot(file) };
     await replaceStore(paths, host, { command: 'restore', data });
+    inheritBackupDirectory(paths, host);
     await startReplacedStore(paths, host, { home: options.home, servers });
   };
   if (manifest.setup === 'up') {
     await checkUpHost(plan.settings.cluster, true);
-    await restoreMissingVolumes(paths, file, volumes);
+    options.onFailedVolumes(await restoreMissingVolumes(paths, file, volumes));
     writeUpRuntime(paths, options.runtimeEndpoint ?? (await chooseUpRuntime()));
     await unpackAndStart(singleHost(1, plan.settings));
     return done;
@@ -90,7 +95,7 @@ export async function restore(options: RestoreOptions): Promise<string> {
   await requireFreeApiAddress(paths, host, options.ignorePreflightErrors);
   warnOfPossibleSplit(others);
   if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(runtimeEndpoint));
-  await restoreMissingVolumes(paths, file, volumes);
+  options.onFailedVolumes(await restoreMissingVolumes(paths, file, volumes));
   writeHost(paths, host);
   await unpackAndStart(host, others.servers);
   const endpoint = balancerEndpoint(host.cluster);

@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodes, pods } from '@wherry/api';
 import { leavingFreeSpace, poll } from '@wherry/basics';
@@ -18,6 +18,7 @@ import { Progress } from '../../host/progress.ts';
 import { requireHost } from '../../host/single-host.ts';
 import { makeBackup } from '../../store/backups/make-backup.ts';
 import { readStore, writePrivateFile } from '../../store/read-store.ts';
+import { openBackupDirectory } from '../backups/backup-directory.ts';
 import { readCaCertificate } from '../steps/start-control-plane.ts';
 import { areAddOnsRestarted, replaceTokens, restartAddOns, updateJoinObjects } from './cluster-objects.ts';
 import { describeCutOff, hostsWithOldKeys, section } from './cut-off.ts';
@@ -119,10 +120,13 @@ async function endOldTokens(client: RestClient, paths: ClusterPaths, plan: Plan)
 
 async function finishWithBackup(paths: ClusterPaths, host: Host, message: string): Promise<string> {
   const [now, progress] = [new Date(), new Progress()];
-  const folder = host.hostBackup?.directory ?? join(paths.state, 'backups');
+  const folder = await openBackupDirectory(paths, host).catch((error: Error) => {
+    throw new CliError(
+      `the keys are replaced, but ${error.message}\nThen run this command again, which only makes the backup.`,
+    );
+  });
   const path = join(folder, `new-keys-${formatTime(now.getTime()).replaceAll(/[-:]/g, '')}.backup`);
   await progress.step('backup', async () => {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
     const store = readStore({ pki: paths.pki, endpoints: [controlPlanesOf(host)[0]!.clientUrl] });
     const content = makeBackup(paths, { store, near: path, now, warn: (text) => progress.warn(text) });
     await writePrivateFile(path, leavingFreeSpace(folder, content));

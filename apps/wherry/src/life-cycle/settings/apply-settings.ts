@@ -2,6 +2,7 @@ import { access, constants, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { backupRecordName, checkOnlyRootCanWrite } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
+import { directoryRecordName } from '@wherry/store/backup-directory';
 import { addedNameProblems, needsOtherNames, requireOwnApiCertificate } from '../../certs/api-names.ts';
 import { issuePair } from '../../certs/issue-again.ts';
 import { pathProblems } from '../../checks/check-flags.ts';
@@ -15,6 +16,7 @@ import { extraArgsOf, type Settings } from '../../config/settings.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { Progress } from '../../host/progress.ts';
 import { requireStore } from '../../store/missing-store.ts';
+import { openBackupDirectory } from '../backups/backup-directory.ts';
 import { checkProxyChange } from '../steps/check-host.ts';
 import type { SettingsTarget } from './host-target.ts';
 import { changedDaemons, replaceDaemons } from './replace-daemons.ts';
@@ -68,10 +70,16 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
     await progress.step(`${apiserver.name} with a new certificate`, () => target.run(apiserver));
     if (!restarted.includes(apiserver.name)) restarted.push(apiserver.name);
   }
+  const hasNewDirectory = current.hostBackup?.directory !== wanted.hostBackup?.directory;
   await target.save(wanted);
-  // The metrics must not report the failure of a schedule that has ended.
-  if (wanted.hostBackup === undefined || wanted.cluster.backup?.interval === undefined)
-    await rm(join(target.paths.kubeletRoot, backupRecordName), { force: true });
+  // The metrics must not report the failure of a schedule that has ended, and a new directory has had no backups.
+  if (hasNewDirectory || wanted.hostBackup === undefined || wanted.cluster.backup?.interval === undefined)
+    for (const name of [backupRecordName, directoryRecordName])
+      await rm(join(target.paths.kubeletRoot, name), { force: true });
+  if (hasNewDirectory && wanted.hostBackup?.directory !== undefined)
+    await openBackupDirectory(target.paths, { ...target.host, ...wanted }).catch(({ message }: Error) =>
+      progress.warn(`backup.directory cannot be used: ${message}`),
+    );
   const done = restarted.length === 0 ? 'No daemon had to be restarted.\n' : `Restarted ${restarted.join(', ')}.\n`;
   if (!isClusterChange) return done;
   const affected = changedDaemons(target.daemons(current), after).map(({ name }) => name);

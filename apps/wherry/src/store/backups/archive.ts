@@ -44,6 +44,13 @@ export interface BackupManifest {
   /** In a file without the store, a hash of the cluster's authority. It tells the files of different clusters apart. */
   authority?: string | undefined;
   volumes?: VolumeRecord[];
+  /** The volumes that could not be saved. */
+  omitted?: OmittedVolume[];
+}
+
+export interface OmittedVolume extends VolumeRecord {
+  /** The rest of a sentence whose subject is the volume. */
+  problem: string;
 }
 
 export interface BackupEntry {
@@ -126,10 +133,10 @@ export async function readBackupFiles(path: string): Promise<Map<string, Buffer>
   return files;
 }
 
-/** Returns the authority in the manifest of a backup, without verifying the file. */
-export async function readAuthority(path: string): Promise<string | undefined> {
+/** Returns the manifest of a backup, without verifying the file. */
+export async function readManifest(path: string): Promise<BackupManifest | undefined> {
   for await (const { name, content } of readEntries(path))
-    if (name === manifestEntry) return parseManifest(path, (await digest(content, true)).text).authority;
+    if (name === manifestEntry) return parseManifest(path, (await digest(content, true)).text);
   return undefined;
 }
 

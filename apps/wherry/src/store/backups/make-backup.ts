@@ -16,7 +16,14 @@ import { readHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { readFileIfExists } from '../../host/processes/proc.ts';
 import { readUpSettings } from '../../host/single-host.ts';
-import { type BackupManifest, packBackup, snapshotEntry, volumeEntry, type BackupEntry } from './archive.ts';
+import {
+  type BackupManifest,
+  type OmittedVolume,
+  packBackup,
+  snapshotEntry,
+  volumeEntry,
+  type BackupEntry,
+} from './archive.ts';
 import { startsLikeBackup } from './backup-head.ts';
 import { packVolume } from './volume-tar.ts';
 
@@ -24,8 +31,14 @@ const maxFileBytes = 4 * 1024 * 1024;
 /** Links to folders are followed, so the depth needs a limit. */
 const maxDepth = 4;
 
-interface VolumeSource {
+export interface VolumeSelection {
   volumes?: VolumeRecord[];
+  omitted?: OmittedVolume[];
+  /** Receives the number of bytes that have been read of each volume, by its path. */
+  readBytes?: Map<string, number>;
+}
+
+export interface VolumeSource extends VolumeSelection {
   now: Date;
   warn(message: string): void;
 }
@@ -58,10 +71,14 @@ export async function* makeVolumeBackup(paths: ClusterPaths, source: VolumeSourc
   yield* packBackup({ ...(await manifestOf(paths, source)), authority }, volumeEntries(source));
 }
 
-async function manifestOf(paths: ClusterPaths, { volumes = [], now }: VolumeSource): Promise<BackupManifest> {
+async function manifestOf(
+  paths: ClusterPaths,
+  { volumes = [], omitted = [], now }: VolumeSource,
+): Promise<BackupManifest> {
   const host = readHost(paths);
   return {
     ...(volumes.length === 0 ? { version: 1 } : { version: 2, volumes }),
+    ...(omitted.length === 0 ? {} : { omitted }),
     createdAt: now.toISOString(),
     wherryVersion: describeBuild(await buildInfo()),
     setup: host === undefined ? 'up' : 'init',
@@ -71,14 +88,20 @@ async function manifestOf(paths: ClusterPaths, { volumes = [], now }: VolumeSour
 }
 
 function volumeEntries(source: VolumeSource): BackupEntry[] {
-  return (source.volumes ?? []).map((volume) => {
-    const [name, folder] = [describeVolume(volume), `${realPathOf(volume.path)}/`];
-    if (mountPoints().some((mount) => mount.startsWith(folder)))
-      source.warn(`the backup does not contain other file systems that are mounted in ${name}`);
-    const onChanged = (): void =>
-      source.warn(`files in ${name} changed during the backup; a running database needs a dump`);
-    return { name: volumeEntry(volume), content: packVolume(volume.path, onChanged) };
-  });
+  return (source.volumes ?? []).map((volume) => ({ name: volumeEntry(volume), content: readVolume(volume, source) }));
+}
+
+async function* readVolume(volume: VolumeRecord, source: VolumeSource): AsyncGenerator<Uint8Array> {
+  const name = describeVolume(volume);
+  const folder = `${realPathOf(volume.path)}/`;
+  if (mountPoints().some((mount) => mount.startsWith(folder)))
+    source.warn(`the backup does not contain other file systems that are mounted in ${name}`);
+  let bytes = 0;
+  for await (const chunk of packVolume(volume.path, (problem) => source.warn(`files in ${name} ${problem}`))) {
+    bytes += chunk.length;
+    source.readBytes?.set(volume.path, bytes);
+    yield chunk;
+  }
 }
 
 /** Opens a new file on the disk of `path`. It has no name, so nothing remains if the command is interrupted. */

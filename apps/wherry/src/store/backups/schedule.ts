@@ -1,10 +1,13 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDuration, readBackupRecord } from '@wherry/basics';
+import { type BackupDirectory, goneDirectoryProblem } from '@wherry/store/backup-directory';
 import { findBackupsOfMember } from '@wherry/store/backup-files';
+import { isRotating } from '../../certs/rotation/host-progress.ts';
 import type { HostBackup } from '../../config/backup-settings.ts';
 import { controlPlanesOf, type Host } from '../../config/host.ts';
 import { healthProblem } from '../../daemons/managers/health.ts';
+import { unlessFailing } from '../../host/expected-errors.ts';
 import { isFileLocked, lockFile } from '../../host/files/host-lock.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { isBackupFile } from './backup-head.ts';
@@ -14,7 +17,7 @@ const retryMs = 60_000;
 const slowRetryMs = 900_000;
 
 /** The complete backups that `wherry maintain` makes. Those without keys are the work of the apiserver. */
-export interface BackupSchedule extends HostBackup {
+export interface BackupSchedule extends HostBackup, BackupDirectory {
   member: string;
   directory: string;
   intervalMs: number;
@@ -29,10 +32,14 @@ export function scheduleOf(paths: ClusterPaths, { nodeName, cluster, hostBackup 
   return {
     ...hostBackup,
     member: nodeName,
-    directory: hostBackup.directory ?? join(paths.state, 'backups'),
+    ...backupDirectoryOf(paths, { hostBackup }),
     intervalMs,
     retention,
   };
+}
+
+export function backupDirectoryOf(paths: ClusterPaths, { hostBackup }: Pick<Host, 'hostBackup'>): BackupDirectory {
+  return { directory: hostBackup?.directory ?? join(paths.state, 'backups'), dataDirectory: paths.kubeletRoot };
 }
 
 /** Whether a backup may take hours. */
@@ -69,12 +76,17 @@ export async function findDueBackup(
   const { failure, succeededAtMs = 0 } = readBackupRecord(paths.kubeletRoot) ?? {};
   const pauseMs = isSlow(schedule) ? Math.min(slowRetryMs, intervalMs) : retryMs;
   if (Math.abs(nowMs - (failure?.atMs ?? 0)) < pauseMs) return undefined;
-  // Backups that are older than the authority on this host may belong to an earlier cluster.
-  const setUpMs = changedMs(join(paths.pki, 'ca.crt'));
+  // The attempt fails, and so the metric reports the directory.
+  if (goneDirectoryProblem(schedule) !== undefined) return { schedule };
+  // Backups that are older than the authority on this host may belong to an earlier cluster, or have its old keys. A
+  // rotation changes the file several times, and only the last change counts.
+  const setUpMs = isRotating(paths) ? 0 : changedMs(join(paths.pki, 'ca.crt'));
   const latest = (await findScheduledBackups(directory, member, true)).find(
     ({ atMs }) => atMs <= nowMs && (atMs + 1_000 > setUpMs || setUpMs > nowMs),
   );
   if (latest !== undefined && latest.atMs + intervalMs > nowMs) {
+    // One volume must not make the host save and copy all others over and over.
+    if (failure?.isPartial && failure.atMs >= latest.atMs) return undefined;
     if (command !== undefined && succeededAtMs < latest.atMs)
       return { schedule, existing: join(directory, latest.name) };
     if (failure === undefined) return undefined;
@@ -91,8 +103,11 @@ export async function findScheduledBackups(
   hasKeys: boolean,
 ): Promise<{ name: string; atMs: number }[]> {
   const found = [];
-  const isFolder = statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true;
-  for (const backup of findBackupsOfMember(member, isFolder ? readdirSync(directory) : []))
+  // A disk that has died answers with an error. The next backup reports that.
+  const names = unlessFailing(['ENOENT', 'ENOTDIR', 'EIO', 'ESTALE', 'ENODEV', 'ENOTCONN', 'EHOSTDOWN'], () =>
+    readdirSync(directory),
+  );
+  for (const backup of findBackupsOfMember(member, names ?? []))
     if ((await isBackupFile(join(directory, backup.name))) === hasKeys) found.push(backup);
   return found;
 }

@@ -1,0 +1,29 @@
+import { readBackupRecord } from '@wherry/basics';
+import { expectBackupDirectory, goneDirectoryProblem, prepareBackupDirectory } from '@wherry/store/backup-directory';
+import type { Host } from '../../config/host.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { Progress } from '../../host/progress.ts';
+import { backupDirectoryOf } from '../../store/backups/schedule.ts';
+import { writeBackupRecord } from './write-record.ts';
+
+/** Returns the directory for the backups with keys or volumes. @throws {Error} with the remedy if it is gone */
+export async function openBackupDirectory(paths: ClusterPaths, host: Host): Promise<string> {
+  const place = backupDirectoryOf(paths, host);
+  const record = readBackupRecord(paths.kubeletRoot);
+  // Version 0.3.0 did not record its directory.
+  if (record?.succeededAtMs !== undefined && !record.knowsDirectory) {
+    if (host.hostBackup?.directory !== undefined) expectBackupDirectory(place);
+    await writeBackupRecord(paths, record);
+  }
+  prepareBackupDirectory(place);
+  return place.directory;
+}
+
+/** A restored host has the directory of the lost one in its settings, but may lack the disk. */
+export function inheritBackupDirectory(paths: ClusterPaths, host: Host): void {
+  if (host.hostBackup?.directory === undefined) return;
+  const place = backupDirectoryOf(paths, host);
+  expectBackupDirectory(place);
+  const problem = goneDirectoryProblem(place);
+  if (problem !== undefined) new Progress().warn(problem);
+}

@@ -1,0 +1,93 @@
+import { persistentVolumeClaims, persistentVolumes, volumeAnnotations, type VolumeRecord } from '@wherry/api';
+import { shellWord } from '@wherry/basics';
+import { isStatusReason } from '@wherry/command-line';
+import { failOnProblems } from '../../checks/host-checks.ts';
+import { describeVolume, isClaimDirectory, listLocalVolumes } from '../../host/files/local-volumes.ts';
+import { openHostClient } from '../../host/kubeconfigs/api-problem.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { Progress } from '../../host/progress.ts';
+import { findCompleteHost } from '../../host/single-host.ts';
+import { type BackupManifest, volumeEntry } from '../../store/backups/archive.ts';
+import { ofClaim } from './choose-volumes.ts';
+
+const apiTimeoutMs = 20_000;
+
+/** A directory of this host, and the entry of the backup that it gets. */
+export interface Target extends VolumeRecord {
+  entry: string;
+}
+
+/** The place at which the pods of a claim find their data. */
+interface Place {
+  /** The directory; undefined if the claim has no local-path volume. */
+  path?: string | undefined;
+  node?: string | undefined;
+  /** The reason why the cluster has not confirmed the place. */
+  doubt?: string;
+}
+
+/**
+ * Chooses the directories for the volumes of a backup, and warns of those that no pod would use. Volumes return to
+ * their old paths. With `claim`, the data goes to the current volume of that claim.
+ * @throws {CliError} if this host is in a cluster, and all volumes belong on other nodes
+ */
+export async function placeVolumes(paths: ClusterPaths, manifest: BackupManifest, claim?: string): Promise<Target[]> {
+  const host = findCompleteHost(paths);
+  const local = listLocalVolumes(paths);
+  const signal = AbortSignal.timeout(apiTimeoutMs);
+  const targets: Target[] = [];
+  const elsewhere: string[] = [];
+  const warnings: string[] = [];
+  for (const volume of ofClaim(manifest.volumes ?? [], claim, 'the backup')) {
+    const known = local.findLast((one) => one.path === volume.path || (one.claim !== '' && one.claim === volume.claim));
+    let place: Place = { path: (known ?? volume).path };
+    if (host !== undefined) {
+      try {
+        place = await askCluster(paths, volume.claim, signal);
+      } catch (error) {
+        // A worker may read only the claims of its pods, so its own records decide.
+        if (known === undefined) place = { ...place, node: manifest.nodeName, doubt: (error as Error).message };
+      }
+    }
+    const target = { ...volume, entry: volumeEntry(volume) };
+    if (claim !== undefined) target.path = place.path ?? volume.path;
+    targets.push(target);
+    if (place.node !== undefined && place.node !== host?.nodeName)
+      elsewhere.push(
+        `${describeVolume(target)} belongs on the node ${place.node}, so no pod would see its data on this host; run the command there`,
+      );
+    else warnings.push(...unusedWarnings(target, place));
+  }
+  if (elsewhere.length === targets.length) failOnProblems(elsewhere);
+  for (const warning of [...elsewhere, ...warnings]) new Progress().warn(warning);
+  return targets;
+}
+
+function unusedWarnings(target: Target, { path, doubt }: Place): string[] {
+  const name = describeVolume(target);
+  if (doubt !== undefined) return [`this host has no record of ${name}, and cannot tell whether pods use it: ${doubt}`];
+  if (path === target.path) return [];
+  const again = `run this command with --claim=${shellWord(target.claim)} --overwrite`;
+  if (path !== undefined)
+    return [`no pod will see ${name}, because the claim now has the volume ${path}. To fill that one, ${again}`];
+  return [
+    `no pod will see ${name}, because the claim has no local-path volume. Create the claim, let its pod start once, and ${again}`,
+  ];
+}
+
+async function askCluster(paths: ClusterPaths, claim: string, signal: AbortSignal): Promise<Place> {
+  const [namespace, name] = claim.split('/');
+  if (name === undefined) throw new Error('the backup does not name its claim');
+  await using client = openHostClient(paths);
+  try {
+    const { volumeName } = (await client.resource(persistentVolumeClaims).get(name, { namespace, signal })).spec;
+    if (!volumeName) return {};
+    const { metadata, spec } = await client.resource(persistentVolumes).get(volumeName, { signal });
+    const path = spec.hostPath?.path ?? spec.local?.path;
+    if (path === undefined || !isClaimDirectory(path)) return {};
+    return { path, node: metadata.annotations?.[volumeAnnotations.selectedNode] };
+  } catch (error) {
+    if (isStatusReason(error, 'NotFound')) return {};
+    throw error;
+  }
+}

@@ -133,7 +133,7 @@ export const suites: readonly Suite[] = [
   row('recovery', 'all', 8, 'test/hosts/recovery/lost-majority.test.ts', [wherry('{store,life-cycle/restore}'), 'apps/wherry']),
   row('split', 'all', 9, 'test/hosts/recovery/split.test.ts', [wherry('{store/split,life-cycle/restore,checks/cluster}'), 'apps/kubelet/src/node']),
   row('damaged-hosts', 'all', 11, 'test/hosts/recovery/!(split|lost-majority).test.ts', [wherry('{store,host,checks/files}'), 'apps/wherry']),
-  row('volume-backups', 'all', 5, 'test/hosts/backups/*.test.ts', [wherry('{store/backups,life-cycle/backups,life-cycle/restore}')], { programs: ['postgres', 'restic', '/usr/bin/time:time'] }),
+  row('volume-backups', 'all', 9, 'test/hosts/backups/*.test.ts', [wherry('{store/backups,life-cycle/backups,life-cycle/restore}')], { programs: ['postgres', 'restic', '/usr/bin/time:time'] }),
   row('ssh', 'all', 5, 'test/hosts/ssh/create.test.ts', overSsh, { programs: ssh }),
   row('ssh-upgrade', 'all', 7, 'test/hosts/ssh/upgrade.test.ts', [...overSsh, wherry('life-cycle/upgrade')], { programs: [...ssh, `released-${releasedCommits.at(-1)}`] }),
   row('ipv6', 'all', 5, 'test/hosts/ipv6/*.test.ts', [wherry('config'), 'apps/kubelet/src/network', 'apps/cluster-dns']),
@@ -147,7 +147,7 @@ export const suites: readonly Suite[] = [
   row('upgrade-hosts', 'all', 4, 'test/hosts/upgrade/several-hosts.test.ts', upgrade, from(releasedCommits.at(-1)!)),
   ...releasedCommits.slice(0, -1).map((commit) => row(`upgrade-${commit}`, 'all', 5, 'test/hosts/upgrade/*.test.ts', upgrade, from(commit))),
 
-  row('released', 'all', 3, 'test/manual/released/*.test.ts', [wherry('{commands,config}'), 'apps/*/src/{flags,options}.ts', 'apps/{standalone,npm-package}', 'packages/kubectl'], { withoutRoot }),
+  row('released', 'all', 4, 'test/manual/released/*.test.ts', [wherry('{commands,config}'), 'apps/*/src/{flags,options}.ts', 'apps/{standalone,npm-package}', 'packages/kubectl'], { withoutRoot }),
   row('manual', 'all', 10, 'test/manual/run/one-machine.test.ts', ['README.md', 'docs', 'examples', wherry('commands')], { programs: [...etcd, 'prometheus', 'traefik'] }),
   row('manual-hosts', 'all', 6, 'test/manual/run/!(one-machine).test.ts', ['docs', 'deploy/docker'], { programs: compose }),
   row('manual-store', 'all', 1, 'test/manual/store/*.test.ts', ['docs', 'apps/apiserver/src/storage'], { withoutRoot }),

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { wherry } from '../../harness/programs.ts';
 import { eventually } from '../../harness/wait.ts';
 
@@ -57,3 +58,15 @@ test('a new host gets the cluster although one volume does not fit, and awaits t
   );
   await sh(`wherry etcd snapshot status "$(ls ${usb}/wherry-*.backup | tail -n 1)"`);
 });
+
+test('backups without keys start in a new directory, and the apiserver notices when its disk is gone', async () => {
+  await sh(`wherry settings set backup.volumes=false backup.keys=false backup.directory=${usb}/store`);
+  await eventually(() => sh(`ls ${usb}/store/*.backup`));
+  await sh(`wherry stop apiserver; umount ${usb}; wherry restart apiserver`);
+  await eventually(() => sh('journalctl --unit=wherry-apiserver | grep "is gone"'));
+  expect(await sh('! wherry status')).toContain(`${usb}/store is gone`);
+  expect(await sh(`find ${usb} -type f`)).toBe('');
+  expect(await sh(`mount --bind $DISK ${usb}; wherry doctor || true`)).toMatch(/^backups +ok/m);
+});
+
+test('no error keeps repeating in the journals', () => expectQuietJournals([host]));

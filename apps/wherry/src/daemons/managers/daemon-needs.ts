@@ -6,7 +6,7 @@ import { readFileIfExists } from '../../host/processes/proc.ts';
 export interface DaemonNeeds {
   /** The folders for its state and its logs. Its unit creates them at each start. */
   readonly ownFolders: readonly string[];
-  /** A folder elsewhere for the apiserver's backups. The unit does not create it, because its disk may not be mounted. */
+  /** A folder elsewhere for the apiserver's backups. The unit creates it too; a mark in it shows whether its disk is there. */
   readonly backupFolder: string | undefined;
   readonly hasPrivilegedPort: boolean;
 }

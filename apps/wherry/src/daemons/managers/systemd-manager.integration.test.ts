@@ -136,10 +136,10 @@ describe('the systemd units', () => {
     expect(settingOf(app, 'ReadWritePaths', `--config=${home}/flags.yaml`)).toBe(`${writable} -/logs`);
   });
 
-  test('let the apiserver write backups, but create no folder in place of a missing disk', () => {
+  test('let the apiserver write backups, and create the folder, which the confined daemon cannot', () => {
     const flags = ['--backup-interval=1h', '--backup-dir=/mnt/a b'];
     expect(settingOf('apiserver', 'ReadWritePaths', ...flags)).toContain('"-/mnt/a b"');
-    expect(settingOf('apiserver', 'ExecStartPre', ...flags)).not.toContain('/mnt');
+    expect(settingOf('apiserver', 'ExecStartPre', ...flags)).toContain('/mnt');
     expect(settingOf('apiserver', 'ExecStartPre', '--backup-interval=1h')).toContain('/var/lib/wherry/backups');
   });
 

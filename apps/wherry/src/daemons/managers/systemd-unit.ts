@@ -28,7 +28,7 @@ export function renderUnit(template: string, facts: UnitFacts): string {
     RUNTIME_UNIT: `${runtime}.service`,
     FOR_PODMAN: runtime === 'crio' ? podmanPermissions : '',
     HOME: escapeSpecifiers(home),
-    CREATE_FOLDERS: ownFolders.length > 0 ? `ExecStartPre=-+mkdir -p ${commandLine(ownFolders)}` : '',
+    CREATE_FOLDERS: writable.length > 0 ? `ExecStartPre=-+mkdir -p ${commandLine(writable)}` : '',
     // With `-`, the daemon starts without the folder, and can report what is wrong.
     WRITABLE: writable.map((folder) => quote(`-${folder}`)).join(' '),
     // kube-proxy may not load modules, and the kernel does not load this one on demand. `+` lifts the limits of the unit.

@@ -4,10 +4,11 @@ import { readFileIfExists } from '../../host/processes/proc.ts';
 
 /** The rights that a daemon needs because of its flags. */
 export interface DaemonNeeds {
-  /** The folders for its state and its logs. Its unit creates them at each start. */
-  readonly ownFolders: readonly string[];
-  /** A folder elsewhere for the apiserver's backups. The unit creates it too; a mark in it shows whether its disk is there. */
-  readonly backupFolder: string | undefined;
+  /**
+   * The folders for its state, its logs and its backups. Its unit creates them at each start. The apiserver tells by a
+   * mark whether the folder of its backups is on the right disk.
+   */
+  readonly writable: readonly string[];
   readonly hasPrivilegedPort: boolean;
 }
 
@@ -18,13 +19,10 @@ export function daemonNeeds(command: readonly string[]): DaemonNeeds {
   const flag = flagReader(command);
   const files = ['apiservers-file', 'audit-log-path', 'log-file'].map(flag).filter((file) => !['', '-'].includes(file));
   const folders = [flag('data-dir'), ...files.map(dirname)].filter((folder) => folder !== '');
-  const backupFolder = flag('backup-interval') === '' ? undefined : absolute(flag('backup-dir') || defaultBackupFolder);
-  const isBesideStore = backupFolder !== undefined && dirname(backupFolder) === dirname(flag('data-dir'));
-  if (isBesideStore) folders.push(backupFolder);
+  if (flag('backup-interval') !== '') folders.push(flag('backup-dir') || defaultBackupFolder);
   const port = Number(flag('secure-port'));
   return {
-    ownFolders: [...new Set(folders.map(absolute))],
-    backupFolder: isBesideStore ? undefined : backupFolder,
+    writable: [...new Set(folders.map(absolute))],
     hasPrivilegedPort: port > 0 && port < firstUnprivilegedPort,
   };
 }

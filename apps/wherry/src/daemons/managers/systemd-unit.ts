@@ -16,8 +16,7 @@ const podmanPermissions = 'CapabilityBoundingSet=CAP_SYS_CHROOT CAP_MKNOD CAP_SE
 /** Creates a unit from a template. Throws an error if the template has an unknown placeholder. */
 export function renderUnit(template: string, facts: UnitFacts): string {
   const { home, command } = facts;
-  const { ownFolders, backupFolder, hasPrivilegedPort } = daemonNeeds(command);
-  const writable = backupFolder === undefined ? ownFolders : [...ownFolders, backupFolder];
+  const { writable, hasPrivilegedPort } = daemonNeeds(command);
   const folders = [home, ...writable];
   const paths = [...folders, ...command.map((arg) => arg.replace(/^--[^=]+=/, ''))];
   const usesHome = paths.some((path) => homeFolders.test(path));

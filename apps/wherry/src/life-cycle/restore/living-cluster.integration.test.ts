@@ -124,6 +124,7 @@ test('a restore on an empty host refuses beside the cluster of the backup, and c
     runtimeEndpoint: `unix://${home}/none`,
     ignorePreflightErrors: [],
     liveRestore: false,
+    onFailedVolumes: () => undefined,
     volumes: false,
   };
   await expect(restore({ ...flags, file, home, nodeIp: undefined })).rejects.toThrow(refusal);

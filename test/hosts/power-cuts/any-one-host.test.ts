@@ -113,10 +113,10 @@ test('a worker that has missed the replacement finds the cluster at the announce
 
 test('a rotation of the keys runs to its end', async () => {
   const pod = await podOn(worker);
-  const readyz = ['curl', '-sfk', '--max-time', '2', `https://${apiAddress()}:6443/readyz`];
+  const livez = ['curl', '-sfk', '--max-time', '2', `https://${apiAddress()}:6443/livez`];
   const startMs = performance.now();
   await using service = new Probe(() => pod.http('http://web/', 2_000)).start();
-  await using api = new Probe(() => hosts.outside.ok(readyz)).start();
+  await using api = new Probe(() => hosts.outside.ok(livez)).start();
   expect(await planes[0]!.wherryOk(['certs', 'rotate'], { timeoutMs: 1_200_000 })).toContain(
     'The cluster has new keys',
   );

@@ -1,7 +1,6 @@
 import { lstatSync } from 'node:fs';
 import { wantedImages } from '../add-ons/images/image-record.ts';
 import type { Host } from '../config/host.ts';
-import { findLostApiserverLists } from '../daemons/apiserver-lists.ts';
 import { chooseDaemonManager } from '../daemons/managers/choose-manager.ts';
 import { hasAddress } from '../host/network/host-address.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -10,8 +9,7 @@ import { findMissingImages } from '../runtimes/missing-images.ts';
 
 /** Whether something is gone that a command put on this host. The daemons repair their rules and sysctls themselves. */
 export async function hasLostParts(paths: ClusterPaths, host: Host): Promise<boolean> {
-  if (hasLostKubeletLink(paths) || findLostApiserverLists(paths, host).length > 0) return true;
-  return ((await findLostImages(paths, host)) ?? []).length > 0;
+  return hasLostKubeletLink(paths) || ((await findLostImages(paths, host)) ?? []).length > 0;
 }
 
 export function hasLostKubeletLink(paths: ClusterPaths): boolean {

@@ -1,18 +1,10 @@
 import { readServerList, writeServerList } from '@wherry/client/server-list';
-import { type Host, isSingleHost } from '../config/host.ts';
+import type { Host } from '../config/host.ts';
 import { serversInKubeconfig } from '../host/kubeconfigs/known-apiservers.ts';
 import { apiserverListPath, type ClusterPaths } from '../host/paths.ts';
 import { kubeconfigPath } from './components.ts';
+import { daemonsWithApiserverList } from './host-daemons.ts';
 import { readServiceFile } from './service-files.ts';
-
-/**
- * Returns the daemons that keep the current apiservers in a file of their own. The kubelet keeps them in its
- * kubeconfig, which only refers to its key. A cluster of `wherry up` has no other hosts to learn of.
- */
-export function daemonsWithApiserverList(host: Host): string[] {
-  if (isSingleHost(host)) return [];
-  return host.role === 'worker' ? ['kube-proxy'] : ['controller-manager', 'scheduler', 'kube-proxy'];
-}
 
 /** Returns the paths of the lists that are missing or damaged. While their disk is not mounted, there are none. */
 export function findLostApiserverLists(paths: ClusterPaths, host: Host): string[] {

@@ -8,7 +8,6 @@ import { proxyModeOf } from '../config/proxy-mode.ts';
 import { extraArgsOf } from '../config/settings.ts';
 import { resolvConfForPods } from '../host/network/resolv-conf.ts';
 import { apiserverListPath, type ClusterPaths } from '../host/paths.ts';
-import { daemonsWithApiserverList } from './apiserver-lists.ts';
 import {
   apiserverComponent,
   clientCaFlag,
@@ -63,6 +62,15 @@ export function hostDaemon(paths: ClusterPaths, host: Host, name: string): Compo
   const component = hostDaemons(paths, host).find((daemon) => daemon.name === name);
   if (component === undefined) throw new Error(`${name} does not run on a ${host.role}`);
   return component;
+}
+
+/**
+ * Returns the daemons that keep the current apiservers in a file of their own. The kubelet keeps them in its
+ * kubeconfig, which only refers to its key. A cluster of `wherry up` has no other hosts to learn of.
+ */
+export function daemonsWithApiserverList(host: Host): string[] {
+  if (isSingleHost(host)) return [];
+  return host.role === 'worker' ? ['kube-proxy'] : ['controller-manager', 'scheduler', 'kube-proxy'];
 }
 
 /** Makes an apiserver refuse to start without its store. */

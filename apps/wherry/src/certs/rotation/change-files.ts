@@ -28,7 +28,8 @@ import { saveCertificate } from '../renew-certificates.ts';
 import { updateAdminKubeconfig } from '../users/admin-user.ts';
 import { writeKeyFiles } from './key-journal.ts';
 import { exchangeKeyPath, findNewKeys } from './new-keys.ts';
-import { type KeyFiles, newAuthorityOf, type Plan, stages } from './plan.ts';
+import { type KeyFiles, newAuthorityOf, type Plan } from './plan.ts';
+import { stages } from './stages.ts';
 
 const nodeDaemons: readonly DaemonName[] = ['kubelet', 'kube-proxy'];
 

@@ -5,7 +5,8 @@ import type { Finding } from '../../host/finding.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { readFileIfExists } from '../../host/processes/proc.ts';
 import { rotateRemedy } from '../check-certificates.ts';
-import { idOf, newAuthorityOf, type Plan, stages } from './plan.ts';
+import { idOf, newAuthorityOf, type Plan } from './plan.ts';
+import { isRotating, progressPath, stages } from './stages.ts';
 
 /** The progress of a host in a rotation. It is stored in rotation.json, and in an annotation of the host's Node. */
 export interface HostProgress {
@@ -37,10 +38,6 @@ export function writeProgress(paths: ClusterPaths, progress: HostProgress): void
   writeRecordText(progressPath(paths), `${JSON.stringify(progress)}\n`, 0o644);
 }
 
-export function progressPath({ pki }: ClusterPaths): string {
-  return join(pki, 'rotation.json');
-}
-
 export function reportOf(node: Node | undefined, plan: Plan): Partial<HostReport> & { stage: number } {
   try {
     const report = JSON.parse(node?.metadata.annotations?.[reportAnnotation] ?? '{}') as HostReport;
@@ -49,10 +46,6 @@ export function reportOf(node: Node | undefined, plan: Plan): Partial<HostReport
     // The host replaces an annotation that somebody has changed.
     return { stage: 0 };
   }
-}
-
-export function isRotating(paths: ClusterPaths): boolean {
-  return (readJsonFile<HostProgress>(progressPath(paths)).value?.stage ?? stages.drop) !== stages.drop;
 }
 
 export function checkRotation(paths: ClusterPaths): Finding[] {

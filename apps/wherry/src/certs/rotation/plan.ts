@@ -6,9 +6,6 @@ import { pemBlocks } from '@wherry/pki/cluster-keys';
 import { clusterConfigurationMapName } from '../../config/cluster-configuration.ts';
 import { caCertHash } from '../bootstrap/ca-cert-hash.ts';
 
-/** The stages of a replacement of keys. Each one relies on all control planes having finished the one before. */
-export const stages = { trust: 1, sign: 2, nodes: 3, serve: 4, drop: 5 } as const;
-
 /** Contents of files, by their paths below the `pki` folder. */
 export type KeyFiles = Readonly<Record<string, string>>;
 

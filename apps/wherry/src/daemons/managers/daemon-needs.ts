@@ -1,5 +1,6 @@
+import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
-import { parseDocument } from 'yaml';
+import type { Document } from 'yaml';
 import { readFileIfExists } from '../../host/processes/proc.ts';
 
 /** The rights that a daemon needs because of its flags. */
@@ -32,13 +33,18 @@ function flagReader(command: readonly string[]): (name: string) => string {
   const given = (name: string): string | undefined =>
     command.findLast((arg) => arg.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
   const configPath = given('config');
-  const configText = configPath ? readFileIfExists(absolute(configPath)) : undefined;
-  // In this schema, all values are strings.
-  const config = parseDocument(configText ?? '', { schema: 'failsafe' });
+  const config = configPath ? readConfig(configPath) : undefined;
   return (name) => {
-    const value = given(name) ?? config.get(name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase()));
+    const value = given(name) ?? config?.get(name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase()));
     return typeof value === 'string' ? value : '';
   };
+}
+
+/** All values of the result are strings. */
+function readConfig(path: string): Document {
+  // The supervisor imports this file too, and should stay small.
+  const { parseDocument } = createRequire(import.meta.url)('yaml') as typeof import('yaml');
+  return parseDocument(readFileIfExists(absolute(path)) ?? '', { schema: 'failsafe' });
 }
 
 /** Daemons run in the root directory. */

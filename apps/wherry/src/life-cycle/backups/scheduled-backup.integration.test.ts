@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { readBackupRecord } from '@wherry/basics';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { writeProgress } from '../../certs/rotation/host-progress.ts';
-import { stages } from '../../certs/rotation/plan.ts';
+import { stages } from '../../certs/rotation/stages.ts';
 import { checkBackups } from '../../checks/cluster/check-backups.ts';
 import { writeHost } from '../../host/host.ts';
 import { isBackupDue } from '../../store/backups/schedule.ts';

@@ -18,7 +18,7 @@ import { certificatePath, findCertificates, isValidAt } from '../../certs/find-c
 import { kubeletClientCertificate } from '../../certs/known-certificates.ts';
 import { saveCertificate } from '../../certs/renew-certificates.ts';
 import { removeOldKubeletCertificates } from '../../certs/rotation/change-files.ts';
-import { progressPath } from '../../certs/rotation/host-progress.ts';
+import { progressPath } from '../../certs/rotation/stages.ts';
 import { readPlan } from '../../certs/rotation/plan.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { findDamagedCredentials } from '../../checks/files/damaged-credentials.ts';

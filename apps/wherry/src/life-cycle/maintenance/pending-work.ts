@@ -15,6 +15,7 @@ import { findDamagedCredentials } from '../../checks/files/damaged-credentials.t
 import { needsRepair } from '../../checks/files/repair-files.ts';
 import { hasLostParts, mustMove, hasLostSecondaryAddress } from '../../checks/lost-parts.ts';
 import type { Host } from '../../config/host.ts';
+import { findLostApiserverLists } from '../../daemons/apiserver-lists.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import type { DaemonState } from '../../daemons/managers/daemon-manager.ts';
 import { openHostClient } from '../../host/kubeconfigs/api-problem.ts';
@@ -30,7 +31,7 @@ const apiTimeoutMs = 5_000;
 export async function hasPendingWork(paths: ClusterPaths, now: Date): Promise<boolean> {
   const host = findCompleteHost(paths);
   if (host === undefined) return false;
-  if (needsRepair(paths, host)) return true;
+  if (needsRepair(paths, host) || findLostApiserverLists(paths, host).length > 0) return true;
   if (mustMove(host) || hasLostSecondaryAddress(host) || certificatesToRenew(paths, host, now).length > 0) return true;
   const old = daemonsWithOldCertificates(paths, await chooseDaemonManager(paths, host).list(), now);
   return old.length > 0 || (await hasLostParts(paths, host)) || (await isBackupDue(paths, host, now));

@@ -1,6 +1,7 @@
 import type { Node, Pod } from '@wherry/api';
 import { reportOf } from '../../certs/rotation/host-progress.ts';
-import { type Plan, stages } from '../../certs/rotation/plan.ts';
+import type { Plan } from '../../certs/rotation/plan.ts';
+import { stages } from '../../certs/rotation/stages.ts';
 
 const maxNames = 30;
 

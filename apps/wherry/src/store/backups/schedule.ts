@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parseDuration, readBackupRecord } from '@wherry/basics';
 import { type BackupDirectory, goneDirectoryProblem } from '@wherry/store/backup-directory';
 import { findBackupsOfMember } from '@wherry/store/backup-files';
-import { isRotating } from '../../certs/rotation/host-progress.ts';
+import { isRotating } from '../../certs/rotation/stages.ts';
 import type { HostBackup } from '../../config/backup-settings.ts';
 import { controlPlanesOf, type Host } from '../../config/host.ts';
 import { healthProblem } from '../../daemons/managers/health.ts';

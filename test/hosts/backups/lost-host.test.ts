@@ -107,6 +107,7 @@ test('a new host serves the rows of a destroyed one, from the copy that restic h
   await on(plane, `wherry restore /var/lib/wherry.backup --container-runtime=${plane.runtimeEndpoint}`);
   expect(rows['shop']).toMatch(/^50000\|/);
   expect(await readRows('shop')).toBe(rows['shop']);
+  await plane.maintainOften();
   await eventually('the new host makes copies too', () => on(plane, 'restic ls --host=host3 latest | grep backup'));
 });
 

@@ -8,6 +8,7 @@ import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { joinLines } from '../../harness/hosts/join-lines.ts';
 import { identities } from '../../harness/hosts/served.ts';
 import { type Traces, tracesOf } from '../../harness/hosts/traces.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 
 /** A control plane and two workers with IPv4, IPv6 and nftables. The tests build on each other. */
 const ranges = ['--pod-network-cidr=10.244.0.0/16,fd00:10:244::/56', '--service-cidr=10.96.0.0/16,fd00:10:96::/112'];
@@ -119,6 +120,8 @@ test('a worker follows a new IPv6 address', async () => {
   await eventually('move has run', () => third.wherryOk(['move', `--node-ip=${before}`]));
   await eventually('the Node has the first address', async () => (await checks.nodeAddresses(third))[1] === before);
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));
 
 test('reset leaves nothing in either mode', async () => {
   await cluster[Symbol.asyncDispose]();

@@ -7,6 +7,7 @@ import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { type JoinLines, joinLines } from '../../harness/hosts/join-lines.ts';
 import { type Traces, tracesOf } from '../../harness/hosts/traces.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 
 /** Two control planes and a worker without IPv4, with iptables and VXLAN. The tests build on each other. */
 const ranges = ['--pod-network-cidr=fd00:10:244::/56', '--service-cidr=fd00:10:96::/112'];
@@ -72,6 +73,8 @@ test('doctor, status and the metrics of nodes work', async () => {
 });
 
 test('the address of a load balancer moves when its node is lost', () => checks.checkMovingLoadBalancer());
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));
 
 test('reset leaves nothing', async () => {
   await cluster[Symbol.asyncDispose]();

@@ -6,6 +6,7 @@ import { type Cluster, makeCluster } from '../../harness/hosts/cluster.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { peerPod } from '../../harness/hosts/peers.ts';
+import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 
 /** Controls that a new cluster does not pass, for the reasons in docs/cis.md. */
 const upToTheUser = ['1.2.3', '1.2.19', '1.2.27', '1.2.30', '1.3.7', '1.4.2', '4.2.14'];
@@ -91,3 +92,5 @@ test('the hardened cluster runs pods, and denies external IPs', async () => {
   const { code, stderr } = await cluster.first.tryKubectl(['create', '-f', '-'], { input: JSON.stringify(service) });
   expect([code, stderr]).toEqual([1, expect.stringMatching(/external ?IPs?/i)]);
 });
+
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));

@@ -60,6 +60,8 @@ test('a control plane rebuilds its files after a boot', async () => {
     await plane.startServices();
   });
   await isHealthy(plane);
+  // The first backup and admin.kubeconfig need the API, so they would wait for the next run of the timer.
+  await plane.wherryOk(['maintain']);
 });
 
 test('restart stops no daemon for a lost key, and its remedy brings the key back', async () => {

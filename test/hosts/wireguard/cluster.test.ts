@@ -123,11 +123,11 @@ test('a join with a token makes a host a member again', async () => {
   await allReach();
 });
 
+test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));
+
 test('reset leaves nothing', async () => {
   await cluster[Symbol.asyncDispose]();
   for (const host of [third, second, plane]) await host.wherryOk(['reset', '--force']);
   await eventually(async () => expect(await Promise.all(hosts.all.map(tracesOf))).toEqual(untouched));
   expect(await plane.ok(['ip', 'route'])).not.toContain('unreachable');
 });
-
-test('no error keeps repeating in the journals', () => expectQuietJournals(hosts.all));

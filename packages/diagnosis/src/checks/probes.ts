@@ -130,7 +130,8 @@ function explainProbe(
   const isRefused = /refused|ECONNREFUSED/i.test(event?.message ?? '');
   if (port === undefined || isDeclared || !(isRefused || typeof port === 'string')) {
     const message = event?.message?.replace(/^\w+ probe [\w ]+: ?/, '');
-    const cause = `${subject} ${isImpossible ? 'cannot be carried out' : 'fails'}${message ? `: ${sentence(message)}` : '.'}`;
+    const verb = isImpossible ? 'cannot be carried out' : 'fails';
+    const cause = `${subject} ${verb}${message ? `: ${sentence(message)}` : '.'}`;
     const alternative = isImpossible ? '' : ', or give the program more time with a startupProbe';
     const repair = editPodsCommands(top, `correct ${kind}Probe${alternative}`);
     return { reason: 'ProbeFails', cause, evidence, repair };

@@ -6,7 +6,8 @@ const exempt = /\.(test|test-support)\.ts$|\/testing\//;
 /** For each folder, the siblings that it imports, each with one import as an example. */
 const imports = new Map<string, Map<string, string>>();
 for (const [line, from = '', to = ''] of (await text(process.stdin)).matchAll(/^((?:apps|packages)\/\S+) → (\S+)$/gm)) {
-  const [source, target] = [from.split('/'), to.split('/')];
+  const source = from.split('/');
+  const target = to.split('/');
   const depth = source.findIndex((name, index) => name !== target[index]) + 1;
   if (exempt.test(from) || depth <= 2 || depth === source.length || depth === target.length) continue;
   const folder = source.slice(0, depth).join('/');

@@ -24,7 +24,8 @@ export async function issueCredentials(
 ): Promise<void> {
   const end = names.indexOf('--');
   if (end < 1) throw new Error('expected the names of the apiservers, --, and the names of the nodes');
-  const [apiservers, nodes] = [names.slice(0, end), names.slice(end + 1)];
+  const apiservers = names.slice(0, end);
+  const nodes = names.slice(end + 1);
   const volumes = ['control-plane', 'admin', ...nodes].map((name) => join(root, name));
   const before = readFiles(volumes);
   const hasStore = apiservers.some((name) => existsSync(join(root, name, 'apiserver', 'log')));

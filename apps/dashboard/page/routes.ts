@@ -50,7 +50,8 @@ export function findRoute(path: string): { readonly route: Route; readonly param
 }
 
 function matchPath(pattern: string, path: string): Params | undefined {
-  const [names, values] = [pattern.split('/'), path.split('/')];
+  const names = pattern.split('/');
+  const values = path.split('/');
   if (names.length !== values.length) return undefined;
   const params: Record<string, string> = {};
   for (const [index, name] of names.entries()) {

@@ -24,7 +24,8 @@ export async function runDashboard({ flags, log, signal }: Context): Promise<voi
     ? new LoginSessions(client)
     : new AddressToken(() => printAddress());
   const page = await openPage();
-  const [host, port] = [listenHost(flags.bindAddress), flags.port];
+  const host = listenHost(flags.bindAddress);
+  const port = flags.port;
   await using server = await serveDashboard({ host, port, access, client, page, namespace });
   log.info({ url: server.url }, 'serving');
   const printAddress = (): void =>

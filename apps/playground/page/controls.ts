@@ -29,7 +29,8 @@ export function Controls({ onAbout }: { readonly onAbout: () => void }): VNode {
     },
   });
   const switches = parts.map((part) => {
-    const [starts, isNode] = [stopped.includes(part), part.startsWith('node')];
+    const starts = stopped.includes(part);
+    const isNode = part.startsWith('node');
     return item(`${starts ? 'Start' : 'Stop'} ${isNode ? '' : 'the '}${part}`, 'One moment', async () => {
       await cluster.setRunning(part, starts);
       setStopped(starts ? stopped.filter((one) => one !== part) : [...stopped, part]);

@@ -25,7 +25,8 @@ export async function unpackLink(fragment: string): Promise<string> {
   if (fragment.length > maxLinkLength) throw new Error(tooLarge);
   if (!fragment.startsWith(prefix)) throw new Error(damaged);
   const decoder = new TextDecoder('utf-8', { fatal: true });
-  let [text, size] = ['', 0];
+  let text = '';
+  let size = 0;
   try {
     const base64 = decodeURIComponent(fragment.slice(prefix.length)).replaceAll('-', '+').replaceAll('_', '/');
     const packed = new Blob([Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0))]).stream();

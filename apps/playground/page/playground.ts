@@ -60,7 +60,9 @@ function connectFrame({ target }: Event): void {
 }
 
 function Playground(): VNode {
-  const [current, messages, size] = [useStore(phase), useStore(notices), useStore(terminalSize)];
+  const current = useStore(phase);
+  const messages = useStore(notices);
+  const size = useStore(terminalSize);
   return html`<div class="tab">
     <${Controls} onAbout=${offerWays} />
     <div role="alert">${messages.map(

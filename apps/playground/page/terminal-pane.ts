@@ -21,7 +21,8 @@ export function focusTerminal(): void {
 }
 
 export function TerminalPane(): VNode {
-  const [screen, head] = [useRef<HTMLDivElement>(null), useRef<HTMLElement>(null)];
+  const screen = useRef<HTMLDivElement>(null);
+  const head = useRef<HTMLElement>(null);
   const size = useStore(terminalSize);
   useLayoutEffect(() => {
     const leave = () => (head.current!.lastElementChild as HTMLElement).focus();

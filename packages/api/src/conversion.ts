@@ -54,11 +54,9 @@ function metricTargetToV1(target: MetricTarget): MetricV1 {
 }
 
 function metricSpecFromV1(metric: MetricV1): MetricSpec {
-  const [object, pods, external] = [
-    getObject(metric, 'object'),
-    getObject(metric, 'pods'),
-    getObject(metric, 'external'),
-  ];
+  const object = getObject(metric, 'object');
+  const pods = getObject(metric, 'pods');
+  const external = getObject(metric, 'external');
   const resource = getObject(metric, 'resource');
   const container = getObject(metric, 'containerResource');
   return {
@@ -136,11 +134,9 @@ function metricStatusToV1(metric: MetricStatus): MetricV1 {
 }
 
 function metricStatusFromV1(metric: MetricV1): MetricStatus {
-  const [object, pods, external] = [
-    getObject(metric, 'object'),
-    getObject(metric, 'pods'),
-    getObject(metric, 'external'),
-  ];
+  const object = getObject(metric, 'object');
+  const pods = getObject(metric, 'pods');
+  const external = getObject(metric, 'external');
   const resource = getObject(metric, 'resource');
   const container = getObject(metric, 'containerResource');
   const current = (metricStatus: MetricV1, averageField: string) => ({

@@ -103,7 +103,8 @@ const toNanoValue = (quantity: string | Quantity): bigint =>
   typeof quantity === 'string' ? parseQuantity(quantity).nano : quantity.nano;
 
 export function compareQuantities(a: string | Quantity, b: string | Quantity): -1 | 0 | 1 {
-  const [left, right] = [toNanoValue(a), toNanoValue(b)];
+  const left = toNanoValue(a);
+  const right = toNanoValue(b);
   return left < right ? -1 : left > right ? 1 : 0;
 }
 

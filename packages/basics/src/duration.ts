@@ -22,11 +22,13 @@ export interface DurationSyntax {
 export function parseDurationNanos(text: string, { days = false }: DurationSyntax = {}): bigint | undefined {
   const unsigned = text.replace(/^[+-]/, '');
   if (unsigned === '0') return 0n;
-  let [nanos, end] = [0n, 0];
+  let nanos = 0n;
+  let end = 0;
   for (const [part, digits = '', decimals = '', name = ''] of unsigned.matchAll(
     /(\d*)(?:\.(\d*))?([nuµμm]?s|[mhd])/gy,
   )) {
-    const [whole, fraction] = [digits.replace(/^0+/, ''), decimals.slice(0, maxDigits)];
+    const whole = digits.replace(/^0+/, '');
+    const fraction = decimals.slice(0, maxDigits);
     if (digits + decimals === '' || whole.length > maxDigits || (name === 'd' && !days)) return undefined;
     const unit = nanosPerUnit[name]!;
     nanos += BigInt(whole) * unit + (BigInt(fraction) * unit) / 10n ** BigInt(fraction.length);
@@ -54,7 +56,9 @@ export function formatDuration(durationMs: number): string {
   const ms = Math.round(durationMs);
   if (ms < 0) return `-${formatDuration(-ms)}`;
   if (ms > 0 && ms < 1000) return `${ms}ms`;
-  const [hours, minutes, seconds] = [Math.floor(ms / 3_600_000), Math.floor(ms / 60_000) % 60, (ms % 60_000) / 1000];
+  const hours = Math.floor(ms / 3_600_000);
+  const minutes = Math.floor(ms / 60_000) % 60;
+  const seconds = (ms % 60_000) / 1000;
   if (hours > 0) return `${hours}h${minutes}m${seconds}s`;
   return minutes > 0 ? `${minutes}m${seconds}s` : `${seconds}s`;
 }

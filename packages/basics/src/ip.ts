@@ -129,7 +129,8 @@ function parseIPv6(text: string): bigint | undefined {
   // The last 32 bits may be written as an IPv4 address.
   const tailStart = text.lastIndexOf(':') + 1;
   if (text.includes('.', tailStart)) {
-    const [head, tail] = [parseIPv6(`${text.slice(0, tailStart)}0:0`), parseIPv4(text.slice(tailStart))];
+    const head = parseIPv6(`${text.slice(0, tailStart)}0:0`);
+    const tail = parseIPv4(text.slice(tailStart));
     return head === undefined || tail === undefined ? undefined : head | tail;
   }
   const [left = [], right, third] = text.split('::').map((half) => (half === '' ? [] : half.split(':')));

@@ -186,7 +186,8 @@ class SnapshotReader {
       return Promise.all(names.map((name) => this.list(kinds, name, accept)));
     };
     const routes = routesOf(new ClusterView(this.snapshot));
-    const [parents, backends] = [routes.flatMap(gatewaysOf), routes.flatMap(servicesOf)];
+    const parents = routes.flatMap(gatewaysOf);
+    const backends = routes.flatMap(servicesOf);
     await inEach(parents, ['Gateway']);
     const view = new ClusterView(this.snapshot);
     const certificates = view

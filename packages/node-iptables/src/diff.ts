@@ -167,7 +167,8 @@ const maxLookAhead = 100;
 /** Removes the chains that both lists contain as the same objects in the same order. */
 function withoutCommonChains(a: readonly Chain[], b: readonly Chain[]): [a: readonly Chain[], b: readonly Chain[]] {
   const remaining: [Chain[], Chain[]] = [[], []];
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   while (i < a.length && j < b.length) {
     if (a[i] === b[j]) {
       i++;

@@ -107,7 +107,8 @@ export class Machine {
 }
 
 function find(system: System, name: string, { env, cwd }: Pick<Task, 'env' | 'cwd'>): ReturnType<Kernel['find']> {
-  const [base, isPath] = [baseName(name), name.includes('/')];
+  const base = baseName(name);
+  const isPath = name.includes('/');
   const path = isPath ? name : `/bin/${name}`;
   const program = system.programs.get(base);
   if (program) return { path, run: program };

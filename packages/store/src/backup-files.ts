@@ -22,7 +22,8 @@ export function findBackupsOfMember(member: string, names: readonly string[]): B
     .flatMap((name) => {
       const [, owner, date, time] = /^wherry-(.+)-(\d{8})T(\d{6})Z\.backup$/.exec(name) ?? [];
       if (owner !== member || date === undefined || time === undefined) return [];
-      const [day, clock] = [date.replace(/(....)(..)(..)/, '$1-$2-$3'), time.replace(/(..)(..)(..)/, '$1:$2:$3')];
+      const day = date.replace(/(....)(..)(..)/, '$1-$2-$3');
+      const clock = time.replace(/(..)(..)(..)/, '$1:$2:$3');
       const atMs = Date.parse(`${day}T${clock}Z`);
       return Number.isNaN(atMs) ? [] : [{ name, atMs }];
     })

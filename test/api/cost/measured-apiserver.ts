@@ -51,7 +51,8 @@ export class MeasuredApiserver implements AsyncDisposable {
     return new Promise((resolve, reject) => {
       const options = { ...this.#process.identity, host: '127.0.0.1', agent, method, path, headers };
       const request = https.request(options, (response) => {
-        let [text, bytes] = ['', 0];
+        let text = '';
+        let bytes = 0;
         response.on('data', (part: Buffer) => {
           if (bytes < keptBytes) text += part.toString();
           bytes += part.length;
@@ -82,7 +83,8 @@ export class MeasuredApiserver implements AsyncDisposable {
    * most CPU time that the apiserver's event loop used during one of these requests.
    */
   async longestWait<T>(run: () => Promise<T>): Promise<{ result: T; waitMs: number }> {
-    let [waitMs, isOver] = [0, false];
+    let waitMs = 0;
+    let isOver = false;
     const probe = async (): Promise<void> => {
       for (let isLast = false; !isLast; await sleep(20)) {
         isLast = isOver;

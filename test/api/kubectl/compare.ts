@@ -21,8 +21,10 @@ const timeoutMs = 120_000;
 export async function compare({ files, lines }: Section): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const folder = stack.adopt(mkdtempSync(join(tmpdir(), 'as-')), (path) => rmSync(path, { recursive: true }));
-  const [theirs, ours] = [stack.use(await Twin.start()), stack.use(await Twin.start())];
-  const [theirHome, ourHome] = [createHome(join(folder, 'a'), files), createHome(join(folder, 'b'), files)];
+  const theirs = stack.use(await Twin.start());
+  const ours = stack.use(await Twin.start());
+  const theirHome = createHome(join(folder, 'a'), files);
+  const ourHome = createHome(join(folder, 'b'), files);
   const url = await serveFiles(stack);
   symlinkSync(kubectl, join(folder, 'kubectl'));
   for (const line of lines) {
@@ -66,9 +68,11 @@ async function runWherry(
   { cwd, env, input }: { cwd: string; env: Line['env']; input: string },
   now: () => Date,
 ): Promise<Result> {
-  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  const stdout = new PassThrough();
+  const stderr = new PassThrough();
   const texts = Promise.all([readText(stdout), readText(stderr)]);
-  const [stdin, signal] = [Readable.from([Buffer.from(input)]), AbortSignal.timeout(timeoutMs)];
+  const stdin = Readable.from([Buffer.from(input)]);
+  const signal = AbortSignal.timeout(timeoutMs);
   const before = process.cwd();
   process.chdir(cwd);
   const code = await runProgram(args, kubectlCommands, {

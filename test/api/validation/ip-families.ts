@@ -6,7 +6,8 @@ import type { RestClient } from '@wherry/client';
 /** The ranges of the clusters to compare. */
 export const serviceRanges = ['10.96.0.0/16', 'fd00:96::/112', 'fd00:96::/64,10.96.0.0/16'];
 
-const [v4, v6] = ['10.96.0.100', 'fd00:96::64'];
+const v4 = '10.96.0.100';
+const v6 = 'fd00:96::64';
 const policies = [undefined, 'SingleStack', 'PreferDualStack', 'RequireDualStack'];
 const families = [undefined, ['IPv4'], ['IPv6'], ['IPv4', 'IPv6'], ['IPv6', 'IPv4']];
 const plain = { selector: { app: 'a' }, ports: [{ port: 80 }] };

@@ -53,7 +53,8 @@ const { values: options } = parseArgs({
     record: { type: 'boolean', default: false },
   },
 });
-const [seed, share] = [Number(options.seed), Number(options.share)];
+const seed = Number(options.seed);
+const share = Number(options.share);
 if (!Number.isInteger(seed) || !(share > 0 && share <= 1))
   throw new Error('--seed must be an integer, and --share a number above 0 and up to 1');
 

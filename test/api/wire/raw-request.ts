@@ -16,7 +16,8 @@ export function rawRequest(
   contentType = 'application/json',
 ): Promise<{ status: number; body: Record<string, unknown> }> {
   const config = parse(readFileSync(kubeconfig, 'utf8')) as Kubeconfig;
-  const [cluster, user] = [config.clusters[0]!.cluster, config.users[0]!.user];
+  const cluster = config.clusters[0]!.cluster;
+  const user = config.users[0]!.user;
   const pem = (data: string): string => Buffer.from(data, 'base64').toString();
   const tls = {
     ca: pem(cluster['certificate-authority-data']),

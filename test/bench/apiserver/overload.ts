@@ -79,7 +79,8 @@ async function renewLease(client: BenchClient, signal: AbortSignal): Promise<{ s
   const path = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/bench';
   const user = { 'impersonate-user': 'system:node:bench', 'impersonate-group': 'system:nodes' };
   const headers = { ...user, 'content-type': 'application/merge-patch+json' };
-  let [sent, failed] = [0, 0];
+  let sent = 0;
+  let failed = 0;
   for (; !signal.aborted; sent++) {
     const renewTime = new Date().toISOString().replace('Z', '000Z');
     try {

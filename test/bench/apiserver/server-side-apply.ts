@@ -35,7 +35,8 @@ export async function serverSideApply(): Promise<Table> {
   await server.stop();
   await using upstream = await UpstreamProcess.startIfNamed(server);
   const theirs = upstream && (await measure(upstream.identity, upstream.pids, server.folder));
-  const [crds, resources] = [`${count(definitions)} CRDs`, `${count(objects)} custom resources`];
+  const crds = `${count(definitions)} CRDs`;
+  const resources = `${count(objects)} custom resources`;
   return {
     header: ['kubectl apply --server-side', 'Wherry', 'upstream', 'ratio'],
     rows: [

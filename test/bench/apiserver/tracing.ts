@@ -19,7 +19,8 @@ export async function tracing(): Promise<Table> {
   using collector = await startCollector();
   await using on = await ApiserverProcess.prepare();
   await using off = await ApiserverProcess.prepare();
-  const [tokens, file] = [join(on.folder, 'tokens.csv'), join(on.folder, 'tracing.json')];
+  const tokens = join(on.folder, 'tokens.csv');
+  const file = join(on.folder, 'tracing.json');
   await writeFile(tokens, `${token},admin,admin,"system:masters"\n`, { mode: 0o600 });
   const type = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'TracingConfiguration' };
   await writeFile(file, JSON.stringify({ ...type, endpoint: collector.endpoint, samplingRatePerMillion: 10_000 }));

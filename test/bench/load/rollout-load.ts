@@ -16,7 +16,8 @@ interface Request {
 /** Sends the requests of a rollout: those with which a cluster creates the pods of a Deployment. */
 export async function rollOut({ server: { identity }, token }: Setup): Promise<Result> {
   using client = new BenchClient(identity, parallel, token);
-  const [run, started] = [Date.now(), performance.now()];
+  const run = Date.now();
+  const started = performance.now();
   let requests = 0;
   await each(pods, parallel, async (pod) => {
     for (const { method, path, ...more } of requestsForPod(run, pod)) {

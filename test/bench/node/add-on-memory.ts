@@ -85,7 +85,8 @@ async function addNode(cluster: Cluster): Promise<() => void> {
 
 /** Makes the apiserver check the metrics-server, as in a cluster. */
 async function registerMetrics({ client }: Cluster, port: number): Promise<void> {
-  const [group, version] = ['metrics.k8s.io', 'v1beta1'];
+  const group = 'metrics.k8s.io';
+  const version = 'v1beta1';
   const reference = { name: 'metrics-server', namespace: 'kube-system' };
   await client
     .resource(services)

@@ -49,9 +49,11 @@ export async function podNetwork(): Promise<Table> {
 /** The connections to measure: between the machines, and between a pod on each of them. */
 async function routesOf(network: PodNetwork, backend: 'host-gw' | 'vxlan'): Promise<Route[]> {
   await network.start();
-  const [first, second] = [await network.add(1), await network.add(2)];
+  const first = await network.add(1);
+  const second = await network.add(2);
   for (const node of [first, second]) await node.start({ backend });
-  const [pod, other] = [await first.pod('a'), await second.pod('b')];
+  const pod = await first.pod('a');
+  const other = await second.pod('b');
   await reaches(pod, other);
   const route = (name: string, from: Machine, to: Machine, address: string): Route => ({
     name,
@@ -71,7 +73,8 @@ async function routesOf(network: PodNetwork, backend: 'host-gw' | 'vxlan'): Prom
 async function flood({ from, to, address, rates, cpuMs }: Route): Promise<void> {
   // The kernel does most of the network's work in the context of the sender and the receiver.
   const spent = async (): Promise<number> => 1_000 * (await total([from.pid, to.pid], cpuSeconds));
-  const [before, fromMs] = [await spent(), performance.now()];
+  const before = await spent();
+  const fromMs = performance.now();
   await from.tcp(address, { size: floodBytes });
   rates.push((floodBytes * 1_000) / (performance.now() - fromMs));
   cpuMs.push(((await spent()) - before) / (floodBytes / 1e9));

@@ -76,7 +76,8 @@ type Figures = Record<'startMs' | 'firstSyncMs' | 'changeMs' | 'connectMs' | 'by
 async function prepareProxies({ folder, identity }: ApiserverProcess, client: BenchClient): Promise<string[][]> {
   const status = { addresses: [{ type: 'InternalIP', address: '10.128.0.1' }] };
   await client.ask('POST', '/api/v1/nodes', { body: JSON.stringify({ metadata: { name: 'node1' }, status }) });
-  const [kubeconfig, url] = [join(folder, 'kubeconfig'), `https://127.0.0.1:${identity.port}`];
+  const kubeconfig = join(folder, 'kubeconfig');
+  const url = `https://127.0.0.1:${identity.port}`;
   await writeFile(kubeconfig, JSON.stringify(kubeconfigOf({ ...identity, servers: [url] })), { mode: 0o600 });
   const flags = [
     `--kubeconfig=${kubeconfig}`,

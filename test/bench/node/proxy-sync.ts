@@ -78,7 +78,8 @@ async function measure(
   await runProgram('ip', ['netns', 'add', netns]);
   try {
     const iptables = await Iptables.open({ prefix: ['nsenter', `--net=/run/netns/${netns}`] });
-    const [proxier, buildModel] = [new Proxier(iptables), createModelBuilder(config)];
+    const proxier = new Proxier(iptables);
+    const buildModel = createModelBuilder(config);
     const sync = (full: boolean) => proxier.sync(buildModel(state().views, { policies: state().policies }), full);
     const startMs = performance.now();
     await sync(true);

@@ -24,8 +24,10 @@ export async function etcdComparison(): Promise<Table> {
   const program = findEtcd();
   if (program === undefined)
     throw new Error('no etcd: set WHERRY_CLIENTS to a folder with etcd-3.4, or put etcd in PATH');
-  const [one, three] = [await compare(1, program), await compare(3, program)];
-  const [theirs, ours] = [await withManyKeys(program), await withManyKeys(undefined)];
+  const one = await compare(1, program);
+  const three = await compare(3, program);
+  const theirs = await withManyKeys(program);
+  const ours = await withManyKeys(undefined);
   const notMeasured = ['', '', ''];
   return {
     header: ['Store', 'Wherry, 1 member', 'etcd', 'ratio', 'Wherry, 3 members', 'etcd', 'ratio'],

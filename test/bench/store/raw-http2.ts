@@ -58,7 +58,8 @@ export class AnswerReader {
     while (rest.length >= 9) {
       const end = 9 + rest.readUIntBE(0, 3);
       if (rest.length < end) break;
-      const [type, flags] = [rest[3]!, rest[4]!];
+      const type = rest[3]!;
+      const flags = rest[4]!;
       this.#frame(type, flags, rest.subarray(9, end));
       rest = rest.subarray(end);
     }

@@ -42,7 +42,8 @@ const rollout =
       await nextFrame(page);
     };
     const stepMs = Number(await slider.getAttribute('step'));
-    let [beforeMs, afterMs] = [Number(await slider.getAttribute('min')), Number(await slider.inputValue())];
+    let beforeMs = Number(await slider.getAttribute('min'));
+    let afterMs = Number(await slider.inputValue());
     while (afterMs - beforeMs > stepMs) {
       const middleMs = beforeMs + Math.floor((afterMs - beforeMs) / stepMs / 2) * stepMs;
       await seek(middleMs);

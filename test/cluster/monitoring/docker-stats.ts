@@ -28,7 +28,8 @@ export async function sampleContainer(id: string): Promise<ContainerSample> {
 /** Returns the CPU time at a point in time between two samples. */
 export function cpuSecondsAt(samples: readonly ContainerSample[], timeMs: number): number {
   const next = samples.findIndex((sample) => sample.timeMs >= timeMs);
-  const [before, after] = [samples[next - 1], samples[next]];
+  const before = samples[next - 1];
+  const after = samples[next];
   if (before === undefined || after === undefined)
     throw new Error(`no samples around ${new Date(timeMs).toISOString()}`);
   const share = (timeMs - before.timeMs) / (after.timeMs - before.timeMs);

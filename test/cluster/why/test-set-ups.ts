@@ -62,7 +62,8 @@ export class Commands {
 
   /** Repeats an assertion until it holds. */
   async eventually<T>(assertion: () => Promise<T>): Promise<T> {
-    const [deadline, simulatedDeadline] = [Date.now() + timeoutMs, this.#target.now().getTime() + 2 * timeoutMs];
+    const deadline = Date.now() + timeoutMs;
+    const simulatedDeadline = this.#target.now().getTime() + 2 * timeoutMs;
     for (;;) {
       try {
         return await assertion();

@@ -27,7 +27,8 @@ export class UpstreamProcess implements AsyncDisposable {
   static async startIfNamed(ours: ApiserverProcess, flags: string[] = []): Promise<UpstreamProcess | undefined> {
     const folder = process.env['WHERRY_UPSTREAM'];
     if (folder === undefined) return undefined;
-    const [apiserver, beside] = [join(folder, 'kube-apiserver'), join(folder, 'etcd')];
+    const apiserver = join(folder, 'kube-apiserver');
+    const beside = join(folder, 'etcd');
     const program = existsSync(beside) ? beside : findEtcd();
     if (!existsSync(apiserver)) throw new Error(`WHERRY_UPSTREAM: there is no kube-apiserver in ${folder}`);
     if (program === undefined)

@@ -65,7 +65,8 @@ let admin: { host: string; port: string; agent: https.Agent } | undefined;
 function connection(): NonNullable<typeof admin> {
   if (admin !== undefined) return admin;
   const config = parse(readFileSync('/etc/wherry/admin.kubeconfig', 'utf8')) as Kubeconfig;
-  const [cluster, user] = [config.clusters[0]!.cluster, config.users[0]!.user];
+  const cluster = config.clusters[0]!.cluster;
+  const user = config.users[0]!.user;
   const pem = (data: string): string => Buffer.from(data, 'base64').toString();
   const server = new URL(cluster.server);
   const agent = new https.Agent({

@@ -38,7 +38,8 @@ export class Fabric extends PlainFabric {
   async moveBehindNat(number: number): Promise<string[]> {
     this.#behindNat.add(number);
     await super.add(100 + number);
-    const [router, port] = [this.enter(100 + number), portOf(number)];
+    const router = this.enter(100 + number);
+    const port = portOf(number);
     const sh = (enter: string[], ...lines: string[]) => run([...enter, 'sh', '-ec', lines.join('\n')]);
     await sh(this.enterSwitch, `ip link set ${port} netns ${this.layout.folder}/${100 + number}`);
     await sh(router, `ip link set ${port} up`, 'sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1');

@@ -77,7 +77,8 @@ export class PodNetwork implements AsyncDisposable {
     const near = this.fabric;
     await near.disconnect(number);
     for (const family of near.families) {
-      const [address, gateway] = [far.address(number, family), far.gateway(family)];
+      const address = far.address(number, family);
+      const gateway = far.gateway(family);
       const prefix = family === 4 ? '24' : '64 nodad';
       await ok('env', [...near.enterSwitch, ...`ip address add dev v${number} ${gateway}/${prefix}`.split(' ')]);
       await ok('ip', ['route', 'add', address, 'via', near.gateway(family)]);

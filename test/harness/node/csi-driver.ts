@@ -40,7 +40,8 @@ export async function startDriver(cluster: Cluster): Promise<Driver> {
   const proxy = new Proxy((call) => unsafeCalls.push(...dangersOf(call, cluster.nodes, pool)));
   cluster.defer(async () => proxy[Symbol.dispose]());
   const command = [process.execPath, examplePath('main.ts'), `--pool-dir=${pool}`];
-  const [socket, ownSocket] = [join(folder, 'proxy.sock'), join(folder, 'csi.sock')];
+  const socket = join(folder, 'proxy.sock');
+  const ownSocket = join(folder, 'csi.sock');
   await proxy.serve('controller', [identityService, controllerService], socket, ownSocket);
   const controller = new Daemon(join(folder, 'controller.log'), [...command, `--csi-address=${ownSocket}`]).start();
   const sidecars = new Daemon(
@@ -51,7 +52,8 @@ export async function startDriver(cluster: Cluster): Promise<Driver> {
   for (const daemon of [controller, sidecars]) cluster.defer(() => daemon.kill());
   const processes = new Map([['controller', controller]]);
   for (const node of cluster.nodes) {
-    const [endpoint, own] = [join(node.folder, 'proxy.sock'), join(node.folder, 'csi.sock')];
+    const endpoint = join(node.folder, 'proxy.sock');
+    const own = join(node.folder, 'csi.sock');
     await proxy.serve(node.name, [identityService, nodeService], endpoint, own);
     const flags = [`--node-id=${node.name}`, `--csi-address=${own}`, `--kubelet-registration-path=${endpoint}`];
     processes.set(node.name, node.daemon('driver', [...command, ...flags]).start());

@@ -91,7 +91,8 @@ export class FamilyChecks {
   /** Only host3 may announce the addresses at first. Then host2 may too, and host3 is disconnected for a while. */
   async checkMovingLoadBalancer(): Promise<void> {
     const { client, hosts } = this.#cluster;
-    const [second, third] = [this.#cluster.host('host2'), this.#cluster.host('host3')];
+    const second = this.#cluster.host('host2');
+    const third = this.#cluster.host('host3');
     const exclude = (name: string, value: string | null): Promise<unknown> =>
       client.resource(nodes).patch(name, { metadata: { labels: { [excluded]: value } } }, { type: 'merge' });
     for (const name of ['host1', 'host2']) await exclude(name, '');

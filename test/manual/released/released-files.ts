@@ -57,7 +57,8 @@ export class ReleasedFiles implements Disposable {
   /** The released sources. They import each other, and the third-party packages of this checkout. */
   static sources(commit: string): ReleasedFiles {
     const files = new ReleasedFiles(commit, ['apps', 'packages', 'package.json']);
-    const [from, to] = [join(checkoutRoot, 'node_modules'), join(files.folder, 'node_modules')];
+    const from = join(checkoutRoot, 'node_modules');
+    const to = join(files.folder, 'node_modules');
     const own = '@wherry';
     mkdirSync(join(to, own), { recursive: true });
     for (const name of readdirSync(from)) if (name !== own) symlinkSync(join(from, name), join(to, name));

@@ -20,7 +20,8 @@ async function expose(
   endpoints: readonly EndpointShape[],
   spec: Service['spec'] = {},
 ): Promise<Exposed> {
-  const [external, ip] = [cluster.newRoutedAddress(), cluster.newRoutedAddress()];
+  const external = cluster.newRoutedAddress();
+  const ip = cluster.newRoutedAddress();
   const service = await cluster.addService({
     spec: { type: 'LoadBalancer', externalIPs: [external], ...spec },
     ingress: [{ ip, ipMode: 'VIP' }],
@@ -151,7 +152,8 @@ export function balancerCases(cluster: PacketCluster): void {
         ingress: [{ ip: address, ipMode: 'Proxy' }],
         endpoints: ['pod11'],
       });
-      const [free, used] = [at(address, 8090), at(address, hostPort)];
+      const free = at(address, 8090);
+      const used = at(address, hostPort);
       for (const from of ['outside', 'pod12', 'node1'] as const) {
         await cluster.reach(free(from), 'pod11');
         expect(await cluster.traffic.send(used(from))).toBe(`host from ${from}`);

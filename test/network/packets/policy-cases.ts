@@ -55,7 +55,8 @@ class Policies {
       clients.flatMap((from) =>
         podNames.flatMap((to) =>
           doors.map(({ protocol, port }) => {
-            const [source, destination] = [addressOf(from, plan), addressOf(to, plan)];
+            const source = addressOf(from, plan);
+            const destination = addressOf(to, plan);
             const isAllowed = isConnectionAllowed(objects, {
               source,
               destination,

@@ -33,7 +33,9 @@ const maxShrinkRuns = steps !== undefined || values.show !== undefined ? 0 : rea
 
 const simulate = await createSimulator();
 const counts = new Map<string, number>();
-let [runs, failures, virtualMs] = [0, 0, 0];
+let runs = 0;
+let failures = 0;
+let virtualMs = 0;
 for (; runs < seeds && performance.now() < (minutes ?? Infinity) * 60_000; runs++) {
   const outcome = await simulate({ seed: first + runs, kinds: values.kinds?.split(','), steps, show: values.show });
   virtualMs += outcome.virtualMs;

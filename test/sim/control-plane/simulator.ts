@@ -59,7 +59,8 @@ function createWorld(seed: number): World {
 async function drive(scheduler: Scheduler, run: Run): Promise<Outcome> {
   const crash = (error: unknown): void => run.crash(error);
   process.on('unhandledRejection', crash).on('uncaughtException', crash);
-  let [instantMs, eventsBefore] = [0, 0];
+  let instantMs = 0;
+  let eventsBefore = 0;
   await new Promise<void>((resolve) => {
     const next = (): void => {
       if (run.hasEnded) return resolve();

@@ -23,8 +23,10 @@ export class AuditMetrics {
   constructor(registry: Registry, log: Logger) {
     this.#log = log;
     const registers = [registry];
-    const [events, rejected] = [() => this.#events, () => this.#rejected];
-    const [byLevel, lost] = [this.#levels, this.#lost];
+    const events = () => this.#events;
+    const rejected = () => this.#rejected;
+    const byLevel = this.#levels;
+    const lost = this.#lost;
     new Counter({
       name: 'apiserver_audit_event_total',
       help: 'Counter of audit events generated and sent to the audit backend.',

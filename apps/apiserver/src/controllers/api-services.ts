@@ -18,7 +18,8 @@ const automanaged = 'kube-aggregator.kubernetes.io/automanaged';
  */
 export async function reconcileApiService(registry: ServerRegistry, name: string, now: Date): Promise<void> {
   const dot = name.indexOf('.');
-  const [version, group] = [name.slice(0, dot), name.slice(dot + 1)];
+  const version = name.slice(0, dot);
+  const group = name.slice(dot + 1);
   // As in upstream, there is no APIService for the group apiregistration.k8s.io itself.
   if (group === apiServices.group) return;
   const [first] = registry.served.in(apiVersionOf({ group, version }));

@@ -136,7 +136,8 @@ function byPreference(a: GroupVersion, b: GroupVersion): number {
  * alphabetically.
  */
 export function compareApiVersions(a: string, b: string): number {
-  const [left, right] = [partsOf(a), partsOf(b)];
+  const left = partsOf(a);
+  const right = partsOf(b);
   if (left === undefined || right === undefined) {
     if (left !== right) return left === undefined ? 1 : -1;
     return a < b ? -1 : a > b ? 1 : 0;

@@ -87,7 +87,8 @@ class StepwiseComposer {
   *#shrink(collection: Collection): Steps<number> {
     const items: CST.CollectionItem[] = collection.items;
     const nodes: unknown[] = [];
-    let [from, size] = [0, 0];
+    let from = 0;
+    let size = 0;
     for (const [index, { key, value }] of items.entries()) {
       size += 1 + (CST.isCollection(value) ? yield* this.#shrink(value) : 0);
       if (CST.isCollection(key)) size += yield* this.#shrink(key);

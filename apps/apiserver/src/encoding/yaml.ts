@@ -45,7 +45,8 @@ class YamlWriter {
     const count = (keys ?? (value as unknown[])).length;
     this.#indentation += count * indent.length;
     if (count === 0 || this.#indentation > maxIndentation) return escapeForYaml(JSON.stringify(value));
-    const [newLine, inner] = [`\n${indent}`, `${indent}  `];
+    const newLine = `\n${indent}`;
+    const inner = `${indent}  `;
     let text = '';
     for (let i = 0; i < count; i++) {
       const key = keys?.[i];

@@ -160,7 +160,8 @@ class SeriesSet {
   }
 
   #durationsOf(where: MetricLabels, dryRun: string): Durations {
-    const [labels, shared] = [formatLabels({ ...where, dry_run: dryRun }), formatLabels(where)];
+    const labels = formatLabels({ ...where, dry_run: dryRun });
+    const shared = formatLabels(where);
     const sli = entryOf(this.slis, shared, () => ({ labels: shared, histogram: new PlainHistogram(sliBuckets) }));
     return entryOf(this.durations, labels, () => ({ labels, all: new PlainHistogram(durationBuckets), sli }));
   }

@@ -192,7 +192,9 @@ export class RequestTrace implements TraceNotes {
     const isRequested = changed !== undefined && isAbout(info, requested, changed);
     const [subject, written] = isRequested ? [changed, this.#written] : [requested, undefined];
     this.#tracer.send(info.isResource ? subject : undefined, () => {
-      const [client, startedAt, endedAt] = [this.#client, this.#tracer.time(this.#startedAt), this.#tracer.time()];
+      const client = this.#client;
+      const startedAt = this.#tracer.time(this.#startedAt);
+      const endedAt = this.#tracer.time();
       return formatRequestMessage({ client, info, subject, written, code, startedAt, endedAt });
     });
   }

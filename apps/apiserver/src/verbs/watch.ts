@@ -232,7 +232,9 @@ class WatchRun {
   }
 
   #watcher(sink: WatchEventSink, revision: number): CacheWatcher {
-    const [bucket, matches, view] = [this.#bucket, this.#matches, this.#view];
+    const bucket = this.#bucket;
+    const matches = this.#matches;
+    const view = this.#view;
     if (!this.#convert) return new CacheWatcher(bucket, matches, view, sink, revision);
     const fail = (error: unknown) => {
       sink.write(view.failure(errorToStatus(error)));

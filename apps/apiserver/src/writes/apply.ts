@@ -95,7 +95,8 @@ export function* applyObject(
 
 function checkConfiguration(served: Served, config: JsonMap): void {
   const { resource } = served;
-  const [apiVersion, kind] = [textOf(config['apiVersion']), textOf(config['kind'])];
+  const apiVersion = textOf(config['apiVersion']);
+  const kind = textOf(config['kind']);
   if (apiVersion !== apiVersionOf(resource) || kind !== resource.kind)
     throw badRequest(`invalid object type: ${formatGroupVersionKind(apiVersion, kind)}`);
   const metadata = config['metadata'];
@@ -112,7 +113,8 @@ export function validateApplyConfiguration(schema: ObjectSchema, config: JsonMap
   const why = appliedConfigurationErrors(schema, config);
   if (why === undefined) return;
   const metadata = isMap(config['metadata']) ? config['metadata'] : {};
-  const [namespace, name] = [textOf(metadata['namespace']), textOf(metadata['name'])];
+  const namespace = textOf(metadata['namespace']);
+  const name = textOf(metadata['name']);
   throw badRequest(`failed to create typed patch object (${namespace}/${name}; ${kind}): ${why}`);
 }
 

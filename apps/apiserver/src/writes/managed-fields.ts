@@ -100,7 +100,8 @@ export function setFieldManagers(object: KubeObject, managers: readonly FieldMan
 
 /** Whether two objects have the same field managers, except for times. A change of the times alone is not stored. */
 export function haveSameFieldManagers(a: KubeObject, b: KubeObject): boolean {
-  const [mine, theirs] = [a.metadata.managedFields ?? [], b.metadata.managedFields ?? []];
+  const mine = a.metadata.managedFields ?? [];
+  const theirs = b.metadata.managedFields ?? [];
   return mine === theirs || equalManagers(decodeStoredManagers(mine), decodeStoredManagers(theirs));
 }
 

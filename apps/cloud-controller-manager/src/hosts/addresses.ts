@@ -20,7 +20,8 @@ export function parseAddressRange(text: string): AddressRange | undefined {
       text,
     };
   const ends = text.split('-').map((part) => parseIp(part.trim()));
-  const [first, last] = [ends[0], ends.at(-1)];
+  const first = ends[0];
+  const last = ends.at(-1);
   if (first === undefined || last?.family !== first.family || ends.length > 2 || first.value > last.value)
     return undefined;
   return { family: first.family, first: first.value, last: last.value, text };

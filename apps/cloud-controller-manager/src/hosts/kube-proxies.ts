@@ -84,7 +84,8 @@ export class KubeProxies {
 
 /** This process runs in a pod, so it reaches a node only in a family that pods have. */
 function reachableAddress(node: Node): string | undefined {
-  const [ipv4, ipv6] = [internalIPOf(node, 4), internalIPOf(node, 6)];
+  const ipv4 = internalIPOf(node, 4);
+  const ipv6 = internalIPOf(node, 6);
   const families = (node.spec?.podCIDRs ?? []).map(familyOf);
   return wireguardAddressOf(node) ?? (families.includes(6) && !families.includes(4) ? ipv6 : (ipv4 ?? ipv6));
 }

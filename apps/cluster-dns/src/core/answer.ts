@@ -125,7 +125,8 @@ function nsRecords(name: string, snapshot: ClusterSnapshot, zone: ZoneConfig): D
 
 /** Returns the SOA record of the zone. Clients cache negative answers for the time in `minimum` (RFC 2308). */
 function soaRecord({ domain, ttl }: ZoneConfig, { serial }: ClusterSnapshot): ResourceRecord {
-  const [mname, rname] = [`ns.dns.${domain}`, `hostmaster.${domain}`];
+  const mname = `ns.dns.${domain}`;
+  const rname = `hostmaster.${domain}`;
   const data = { mname, rname, serial, refresh: 7_200, retry: 1_800, expire: 86_400, minimum: ttl };
   return { name: domain, type: 'SOA', ttl, data };
 }

@@ -83,10 +83,8 @@ function findService(
     const endpoints = snapshot.endpoints(namespace, name);
     if (first.startsWith('_')) return findProtocolName(first, service, endpoints);
     const namedEndpoints = endpoints.byLabel.get(first) ?? [];
-    const [v4, v6] = [
-      namedEndpoints.filter(({ ip }) => !ip.includes(':')),
-      namedEndpoints.filter(({ ip }) => ip.includes(':')),
-    ];
+    const v4 = namedEndpoints.filter(({ ip }) => !ip.includes(':'));
+    const v6 = namedEndpoints.filter(({ ip }) => ip.includes(':'));
     return namedEndpoints.length === 0 ? none : { kind: 'endpoints', v4, v6, matches: undefined, service: fullName };
   }
   const matches = second === undefined ? undefined : portMatcher(first, second);
@@ -111,6 +109,7 @@ function findProtocolName(label: string, service: ServiceView, { v4, v6 }: Endpo
 
 function portMatcher(port: string, protocol: string): (view: PortView) => boolean {
   const withoutUnderscore = (label: string): string => (label.startsWith('_') ? label.slice(1) : label);
-  const [portName, protocolName] = [withoutUnderscore(port), withoutUnderscore(protocol)];
+  const portName = withoutUnderscore(port);
+  const protocolName = withoutUnderscore(protocol);
   return (view) => view.name === portName && view.protocol === protocolName;
 }

@@ -159,7 +159,8 @@ export function adaptResponse(
 function sameQuestion(bytes: Buffer, query: Buffer, end: number): boolean {
   if (bytes.length < end) return false;
   for (let at = headerBytes; at < end; at++) {
-    const [record, other] = [bytes[at] as number, query[at] as number];
+    const record = bytes[at] as number;
+    const other = query[at] as number;
     if (record !== other && (toLowerCase(record) !== toLowerCase(other) || at >= end - 5)) return false;
   }
   return true;

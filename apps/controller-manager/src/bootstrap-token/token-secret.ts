@@ -21,7 +21,9 @@ export function isBootstrapSecret({ type, metadata }: Secret): boolean {
 export function readBootstrapToken(object: Secret): BootstrapToken | undefined {
   if (!isBootstrapSecret(object)) return undefined;
   const text = (key: string) => Buffer.from(object.data?.[key] ?? '', 'base64').toString();
-  const [id, secret, expiration] = [text('token-id'), text('token-secret'), text('expiration')];
+  const id = text('token-id');
+  const secret = text('token-secret');
+  const expiration = text('expiration');
   if (id === '' || secret === '' || object.metadata.name !== `${prefix}${id}`) return undefined;
   return { id, secret, signs: text('usage-bootstrap-signing') === 'true', expiresAtMs: timeOf(expiration) };
 }

@@ -25,7 +25,9 @@ export function groupPodsByMetrics(
   periods: PodStartPeriods,
   now: number,
 ): PodGroups {
-  const [unready, missing, gone] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const unready = new Set<string>();
+  const missing = new Set<string>();
+  const gone = new Set<string>();
   let counted = 0;
   for (const pod of pods) {
     const { name, deletionTimestamp } = pod.metadata;

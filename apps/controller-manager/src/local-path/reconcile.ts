@@ -42,7 +42,8 @@ export function reconcileClaim({ claim, storageClass, node }: VolumeProvisioning
     return { events: [{ about: claim, type: 'Warning', reason: 'ProvisioningFailed', message }] };
   }
   const { namespace, name: claimName, uid, resourceVersion } = metadata;
-  const [name, nodeName] = [`pvc-${uid}`, node?.metadata.name ?? ''];
+  const name = `pvc-${uid}`;
+  const nodeName = node?.metadata.name ?? '';
   const values = [node?.metadata.labels?.[hostname] ?? nodeName];
   const object: PersistentVolume = {
     metadata: {

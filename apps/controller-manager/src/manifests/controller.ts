@@ -107,7 +107,8 @@ export class ManifestsController {
     const reporter = this.#createReporter();
     let files: readonly ManifestFile[] = [];
     let parsed: ParsedManifests = { manifests: [], problems: [] };
-    let [dueMs, retryMs] = [0, checkPeriodMs];
+    let dueMs = 0;
+    let retryMs = checkPeriodMs;
     do {
       if (files !== this.#folder.files) {
         ({ files } = this.#folder);

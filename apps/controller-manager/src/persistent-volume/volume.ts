@@ -15,7 +15,8 @@ export function reconcileVolume({ volume, claim }: VolumeView): Plan {
   if (claim.spec.volumeName === volume.metadata.name) return phase(volume, 'Bound');
   if (claim.spec.volumeName) return isProvisioned(volume) ? reclaim(volume) : unbind(volume);
   if ((claim.spec.volumeMode ?? 'Filesystem') === (volume.spec.volumeMode ?? 'Filesystem')) return {};
-  const [name, claimName] = [volume.metadata.name, claim.metadata.name];
+  const name = volume.metadata.name;
+  const claimName = claim.metadata.name;
   const event = { type: 'Warning', reason: 'VolumeMismatch' } as const;
   const ofVolume = `Cannot bind PersistentVolume to requested PersistentVolumeClaim "${claimName}" due to incompatible volumeMode.`;
   const ofClaim = `Cannot bind PersistentVolume "${name}" to requested PersistentVolumeClaim due to incompatible volumeMode.`;

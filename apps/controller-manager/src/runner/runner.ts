@@ -177,7 +177,8 @@ export class ControllerRunner {
   async #reconcile(key: string, unconfirmed: UnconfirmedWrites, signal: AbortSignal): Promise<RoundResult> {
     const { controller } = this;
     const { clock } = this.#options;
-    const [uid, before] = [this.#ownerUid(key), this.#memoryOf(key)];
+    const uid = this.#ownerUid(key);
+    const before = this.#memoryOf(key);
     const wanted = await this.#plan(key, undefined);
     if (wanted === undefined) {
       this.#memories.delete(key);

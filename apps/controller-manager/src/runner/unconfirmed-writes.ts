@@ -76,7 +76,8 @@ export class UnconfirmedWrites {
       const purpose = `${resource} ${prefix} ${slot}`;
       const name = fixed || (reusable.get(purpose)?.shift()?.name ?? generateName(prefix));
       const named = { ...step, object: { ...object, metadata: { ...object.metadata, name } } };
-      const [id, objectKey] = [idOf(named), keyOf(named.object)];
+      const id = idOf(named);
+      const objectKey = keyOf(named.object);
       if (!this.#creations.has(id))
         this.#creations.set(id, { resource, name, objectKey, purpose, version: Infinity, sentAtMs: undefined });
       return named;

@@ -61,7 +61,8 @@ function isOwned({ metadata }: KubeObject, ownerUid: string | undefined): boolea
 
 /** Returns the status of a pod, from the columns Ready and Status of its table row. Returns undefined for other kinds. */
 function stateOf({ plural }: ResourceRef, cells: TableRow['cells']): VNode | undefined {
-  const [ready, status] = [String(cells[1]), String(cells[2])];
+  const ready = String(cells[1]);
+  const status = String(cells[2]);
   return plural === 'pods'
     ? html`<${State} text=${`${status}, ${ready} ready`} tone=${toneOfStatus(status, ready)} />`
     : undefined;

@@ -19,7 +19,8 @@ export function ObjectFindings({
   readonly isOpen: boolean;
 }): VNode | null {
   const diagnosis = useDiagnosis(object.namespace);
-  const [findings, notes] = [findingsAbout(diagnosis.findings, object), findingsAbout(diagnosis.notes, object)];
+  const findings = findingsAbout(diagnosis.findings, object);
+  const notes = findingsAbout(diagnosis.notes, object);
   if (findings.length + notes.length === 0) return null;
   return html`<${Findings} findings=${findings} notes=${notes} max=${maxAboutObject} isOpen=${isOpen} />`;
 }

@@ -42,7 +42,8 @@ export function parseManifests(text: string): { documents: readonly ManifestDocu
   const problems: Problem[] = [];
   const documents: ManifestDocument[] = [];
   for (const document of Array.isArray(parsed) ? (parsed as Document[]) : []) {
-    const [from, to] = [document.range?.[0] ?? 0, document.range?.[1] ?? text.length];
+    const from = document.range?.[0] ?? 0;
+    const to = document.range?.[1] ?? text.length;
     for (const { pos, message } of document.errors) problems.push({ from: pos[0], to: pos[1], message });
     if (document.errors.length > 0) continue;
     const value = readValue(document, lineCounter, from, problems);
@@ -65,7 +66,8 @@ function readValue(document: Document, lines: LineCounter, from: number, problem
 
 function locate(document: Document, path: FieldPath): { from: number; to: number } {
   let node = document.contents as Node | null;
-  let [from, to] = [node?.range?.[0] ?? 0, node?.range?.[0] ?? 0];
+  let from = node?.range?.[0] ?? 0;
+  let to = node?.range?.[0] ?? 0;
   for (const step of path) {
     if (isMap(node)) {
       const pair = node.items.find(({ key }) => isScalar(key) && String(key.value) === String(step));

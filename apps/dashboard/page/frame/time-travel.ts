@@ -44,7 +44,8 @@ export function TimeTravel(): VNode | null {
 function Slider({ history, at }: { readonly history: History; readonly at: string | undefined }): VNode {
   const [chosenMs, setChosen] = useState(at === undefined ? undefined : Date.parse(at));
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
-  const [firstMs, lastMs] = [Date.parse(history.earliest.time), Date.parse(history.latest.time)];
+  const firstMs = Date.parse(history.earliest.time);
+  const lastMs = Date.parse(history.latest.time);
   const choose = (event: Event): void => {
     const ms = Number((event.currentTarget as HTMLInputElement).value);
     setChosen(ms);

@@ -109,7 +109,8 @@ function ExerciseList({ runner: { sharedNamespace }, exercises, obstacles, isBus
     <p>Each exercise starts a broken app in ${place}. Repair it on the other pages, or with kubectl or wherry.</p>
     <ol class="exercise-list lesson-text">
       ${exercises.map((exercise, index) => {
-        const [obstacle, isSolved] = [obstacles[index], solved.has(exercise.id)];
+        const obstacle = obstacles[index];
+        const isSolved = solved.has(exercise.id);
         return html`<li class=${isSolved ? 'solved' : ''}>
           <button disabled=${isBusy || obstacle !== undefined} onClick=${() => onStart(exercise)}>
             <b>${exercise.title}</b> <small>${obstacle ?? (isSolved ? 'Solved' : 'Start')}</small>

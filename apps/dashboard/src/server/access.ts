@@ -31,7 +31,8 @@ export function randomToken(): string {
 
 /** Compares two secrets in constant time. */
 export function isEqual(given: string, expected: string): boolean {
-  const [a, b] = [Buffer.from(given), Buffer.from(expected)];
+  const a = Buffer.from(given);
+  const b = Buffer.from(expected);
   return a.length === b.length && timingSafeEqual(a, b);
 }
 

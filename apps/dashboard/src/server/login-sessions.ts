@@ -49,7 +49,8 @@ export class LoginSessions implements Access {
       if (error instanceof StatusError && [401, 403].includes(error.code)) return undefined;
       throw error;
     }
-    const [id, key] = [randomToken(), randomToken()];
+    const id = randomToken();
+    const key = randomToken();
     this.#sessions.set(id, { token, key, lastUsedMs: this.#now() });
     const [oldest] = this.#sessions.keys();
     if (this.#sessions.size > maxSessions && oldest !== undefined) this.#sessions.delete(oldest);

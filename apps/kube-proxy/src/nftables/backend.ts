@@ -50,7 +50,8 @@ export function createNftablesBackend(
       cleanupFailures.inc(labels);
       log.warn({ table, reason }, 'replaced a table that could not be corrected');
     });
-  const [services, policies] = [writerOf(serviceTable(family)), writerOf(policyTable(family))];
+  const services = writerOf(serviceTable(family));
+  const policies = writerOf(policyTable(family));
   const writeFreePorts = freePortWriter(nft, family);
   let isSyncing = false;
   return {

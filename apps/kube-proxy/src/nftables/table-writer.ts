@@ -54,7 +54,8 @@ export class TableWriter {
     const wasEmpty = installed.size === 0;
     const changes: Change[] = [];
     for (const id of ids) {
-      const [before, after] = [installed.get(id), this.#desired.get(id)];
+      const before = installed.get(id);
+      const after = this.#desired.get(id);
       if (before?.text !== after?.text) changes.push({ before, after });
       if (after === undefined) installed.delete(id);
       else installed.set(id, after);

@@ -142,7 +142,8 @@ function readV1(paths: ReadonlyMap<string, string>, groups: string, last: Cgroup
     majorPageFaults: stat('total_pgmajfault'),
   };
   if (last?.cpu.total === total) return { ...last, memory: { ...last.memory, ...memory } };
-  const [times, quota] = [numbersOf(read('cpuacct/cpuacct.stat')), numbersOf(read('cpu/cpu.stat'))];
+  const times = numbersOf(read('cpuacct/cpuacct.stat'));
+  const quota = numbersOf(read('cpu/cpu.stat'));
   return {
     path,
     cpu: {

@@ -167,7 +167,8 @@ export class CgroupTree {
   async #create(): Promise<void> {
     const { cgroupRoot, root } = this.#options;
     const driver = this.#options.driver();
-    const [burstable, bestEffort] = [this.#path('burstable'), this.#path('besteffort')];
+    const burstable = this.#path('burstable');
+    const bestEffort = this.#path('besteffort');
     const isMissing = (path: string): boolean => !existsSync(cgroupFolder(path, 'pids', root));
     if (this.#exists && !isMissing(burstable) && !isMissing(bestEffort)) return;
     const ancestors = cgroupRoot.map((_, index) => cgroupPath(cgroupRoot.slice(0, index + 1), driver));

@@ -74,7 +74,8 @@ function isPathPrefix(prefix: string, path: string): boolean {
 }
 
 function matchesHost(pattern: string, host: string): boolean {
-  const [wanted, given] = [splitHost(pattern), splitHost(host)];
+  const wanted = splitHost(pattern);
+  const given = splitHost(host);
   if (wanted.port !== given.port || wanted.parts.length !== given.parts.length) return false;
   return wanted.parts.every((part, index) => matchesGlob(part, given.parts[index] ?? ''));
 }

@@ -102,7 +102,8 @@ export async function forwardChannels(
 ): Promise<void> {
   await Promise.all(
     ports.map(async (port, i) => {
-      const [data, error] = [i * 2, i * 2 + 1];
+      const data = i * 2;
+      const error = i * 2 + 1;
       const input = socket.reader(data);
       const head = Buffer.alloc(2);
       head.writeUInt16LE(port);

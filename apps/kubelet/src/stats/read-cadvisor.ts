@@ -79,7 +79,8 @@ function labelsOf(pod: Pod, container: string, id: string, image: string, runtim
 async function readFilesystems(paths: readonly string[]): Promise<Map<string, FilesystemUsage>> {
   const found = new Map<string, FilesystemUsage>();
   for (const path of paths) {
-    const [device, usage] = [findFilesystemDevice(path), await readFilesystem(path)];
+    const device = findFilesystemDevice(path);
+    const usage = await readFilesystem(path);
     if (device !== undefined && usage !== undefined) found.set(device, usage);
   }
   return found;

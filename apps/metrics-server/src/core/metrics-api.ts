@@ -104,7 +104,8 @@ export class MetricsApi {
 }
 
 function byName({ metadata: a }: MetricsObject, { metadata: b }: MetricsObject): number {
-  const [left, right] = [`${a.namespace ?? ''}/${a.name}`, `${b.namespace ?? ''}/${b.name}`];
+  const left = `${a.namespace ?? ''}/${a.name}`;
+  const right = `${b.namespace ?? ''}/${b.name}`;
   return left < right ? -1 : left > right ? 1 : 0;
 }
 

@@ -91,7 +91,8 @@ export class UsageStore {
 
   /** Returns the numbers of nodes and containers with usage. */
   counts(): { nodes: number; containers: number } {
-    let [nodes, containers] = [0, 0];
+    let nodes = 0;
+    let containers = 0;
     for (const { node, pods } of this.#nodes.values()) {
       if (node?.previous !== undefined) nodes++;
       for (const pairs of pods.values())

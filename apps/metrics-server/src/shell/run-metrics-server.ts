@@ -82,7 +82,8 @@ async function startServer(
   const identity = await loadServingCertificate(flags.tlsCertFile, flags.tlsPrivateKeyFile, () =>
     log.info('no certificate given, generating a self-signed one'),
   );
-  const [host, port] = [listenHost(flags.bindAddress), flags.securePort];
+  const host = listenHost(flags.bindAddress);
+  const port = flags.securePort;
   return serveApi({ host, port, identity, api, authenticator, health, metrics, version, log });
 }
 

@@ -23,7 +23,8 @@ await program
   .option('--port <number>', 'The port; 0 selects a free one', Number, 8266)
   .option('--no-serve', 'Only build the folder')
   .action(async (given: string | undefined, options: { port: number; serve: boolean }) => {
-    const [folder, files] = [resolve(given ?? join(checkoutRoot, '.playground')), await buildPlayground()];
+    const folder = resolve(given ?? join(checkoutRoot, '.playground'));
+    const files = await buildPlayground();
     await write(files, folder);
     console.log(`The files are in ${folder}. Any web server can serve them.`);
     if (options.serve) console.log(`Open http://127.0.0.1:${await serve(files, options.port)}/ (Ctrl-C stops).`);

@@ -2,7 +2,8 @@ import { Buffer } from 'buffer/index.js';
 
 export { Buffer };
 
-const [encoder, decoder] = [new TextEncoder(), new TextDecoder('utf-8', { ignoreBOM: true })];
+const encoder = new TextEncoder();
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const { from, byteLength } = Buffer;
 const { toString } = Buffer.prototype;
 

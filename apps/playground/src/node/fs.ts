@@ -82,8 +82,12 @@ const promised =
     run(...args);
 const nothing = async (): Promise<void> => undefined;
 
-export const [mkdir, readdir, readFile] = [promised(mkdirSync), promised(readdirSync), promised(readFileSync)];
-export const [rename, rm, stat] = [promised(renameSync), promised(rmSync), promised(statSync)];
+export const mkdir = promised(mkdirSync);
+export const readdir = promised(readdirSync);
+export const readFile = promised(readFileSync);
+export const rename = promised(renameSync);
+export const rm = promised(rmSync);
+export const stat = promised(statSync);
 export const writeFile = promised(writeFileSync);
 export const mkdtemp = promised((prefix: string) => mkdirSync(prefix + Math.random().toString(36).slice(2)));
 /** Returns as much of a file handle as `writeFileAtomically` needs. */

@@ -1,6 +1,8 @@
 export const env: Record<string, string> = {};
 export const argv: string[] = [];
-export const [platform, arch, version] = ['browser', 'js', ''];
+export const platform = 'browser';
+export const arch = 'js';
+export const version = '';
 export const versions = { node: version, v8: version };
 
 export const cwd = (): string => '/root';

@@ -32,7 +32,8 @@ export class Script {
 
 // pino
 const ignore = (): void => undefined;
-export const [stdSerializers, stdTimeFunctions] = [{}, {}];
+export const stdSerializers = {};
+export const stdTimeFunctions = {};
 export const destination = (): object => ({ on: ignore });
 export function pino(): object {
   const { debug: warn, error } = console;

@@ -52,7 +52,8 @@ export async function openSavedCluster(name: string, page: PageApi): Promise<Sav
 async function keepFilesSaved(database: Database): Promise<never> {
   const { signal } = new AbortController();
   for (let saved = new Map(lastingFiles.entries()); ; ) {
-    const [current, changed] = [new Map(lastingFiles.entries()), lastingFiles.changed.wait(signal)];
+    const current = new Map(lastingFiles.entries());
+    const changed = lastingFiles.changed.wait(signal);
     const paths = [...saved.keys(), ...current.keys()].filter((path) => saved.get(path) !== current.get(path));
     await database.write(paths.map((path) => [`file/${path}`, current.get(path)]));
     saved = current;

@@ -51,7 +51,8 @@ function reprieve(
 /** Compares pods by priority, and then by age. The most important pod is first. */
 function byImportance(a: PodInfo, b: PodInfo): number {
   if (a.priority !== b.priority) return b.priority - a.priority;
-  const [started, otherStarted] = [startTime(a), startTime(b)];
+  const started = startTime(a);
+  const otherStarted = startTime(b);
   return started < otherStarted ? -1 : started > otherStarted ? 1 : 0;
 }
 

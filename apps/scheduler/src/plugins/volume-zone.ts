@@ -12,7 +12,8 @@ interface ZoneRequirement {
 /** The labels of a node that can satisfy each label of a volume. Old volumes also match the labels of new nodes. */
 const nodeLabelsByVolumeLabel = new Map(
   ['zone', 'region'].flatMap((name): [string, string[]][] => {
-    const [current, deprecated] = [`topology.kubernetes.io/${name}`, `failure-domain.beta.kubernetes.io/${name}`];
+    const current = `topology.kubernetes.io/${name}`;
+    const deprecated = `failure-domain.beta.kubernetes.io/${name}`;
     return [
       [current, [current]],
       [deprecated, [deprecated, current]],

@@ -63,7 +63,8 @@ async function sendLines(
   response: ServerResponse,
 ): Promise<void> {
   const end = (): number => (lines.at(-1)?.number ?? -1) + 1;
-  let [next, leftBytes] = [end() - tailLines, limitBytes];
+  let next = end() - tailLines;
+  let leftBytes = limitBytes;
   const sendNewLines = async (): Promise<boolean> => {
     const isLast = !follow || !isRunning();
     const bytes = lines

@@ -30,7 +30,8 @@ export class Balancer {
     isForNode: boolean,
   ): { service: string; endpoint: Endpoint | undefined } | undefined {
     const { to, port: number, protocol } = packet;
-    const [nodeName, zone] = [node?.metadata.name ?? '', node?.metadata.labels?.['topology.kubernetes.io/zone']];
+    const nodeName = node?.metadata.name ?? '';
+    const zone = node?.metadata.labels?.['topology.kubernetes.io/zone'];
     const config = { ...unusedSettings, family: familyOf(to), nodeName, zone };
     const build = this.#builders.get(JSON.stringify(config), () => createModelBuilder(config));
     const matches = ({ clusterIP, externalIPs, balancerIPs, port, nodePort }: ServicePort): boolean =>

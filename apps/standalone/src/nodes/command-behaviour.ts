@@ -22,7 +22,9 @@ export function behaviourOfCommand(command: readonly string[]): CommandBehaviour
   const isShell = /(^|\/)(ba|a|da)?sh$/.test(program) && /^-[a-z]*c$/.test(flag);
   if (command.length === 0 || script.length > maxScriptLength) return {};
   const log: string[] = [];
-  let [afterMs, code, isEndless] = [0, 0, false];
+  let afterMs = 0;
+  let code = 0;
+  let isEndless = false;
   for (const words of isShell ? statementsOf(script) : [command]) {
     const [name = '', ...args] = ['exec', 'do'].includes(words[0] ?? '') ? words.slice(1) : words;
     const base = name.replace(/^.*\//, '');

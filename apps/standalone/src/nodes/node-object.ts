@@ -20,7 +20,8 @@ export interface NodeAddresses {
 export const maxNodes = 1 << 15;
 
 export function nodeAddressesOf(index: number): NodeAddresses {
-  const [high, low] = [index >> 8, index & 255];
+  const high = index >> 8;
+  const low = index & 255;
   return {
     ip: `198.${18 + (high >> 7)}.${((high & 127) << 1) | (low >> 7)}.${(low & 127) + 1}`,
     podCidr: `10.${128 + high}.${low}.0/24`,
@@ -48,7 +49,8 @@ export function newNodeObject(
 ): Node {
   const capacity = { cpu: '32', memory: '256Gi', 'ephemeral-storage': '1Ti', pods: '110', ...shape.capacity };
   const podCIDRs = families.map((family) => rangeIn(family, podCidr));
-  const [architecture, operatingSystem] = ['amd64', 'linux'];
+  const architecture = 'amd64';
+  const operatingSystem = 'linux';
   return {
     apiVersion: 'v1',
     kind: 'Node',

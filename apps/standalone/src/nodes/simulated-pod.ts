@@ -325,7 +325,9 @@ export class SimulatedPod {
   }
 
   #start({ name, attempt, round, afterExitMs }: Extract<PodAction, { type: 'startContainer' }>, nowMs: number): void {
-    const [pod, { history }, { objects, firstBackOffMs }] = [this.granted, this, this.#host];
+    const pod = this.granted;
+    const { history } = this;
+    const { objects, firstBackOffMs } = this.#host;
     const container = allContainers(pod).find((one) => one.name === name) ?? { name };
     const record = (event: PodEvent): void => void this.#events.push(event);
     if (!this.#images.prepare(container, this.#behaviourOf(container), objects !== undefined, nowMs, record)) return;
@@ -391,7 +393,8 @@ export class SimulatedPod {
   }
 
   #observed(): ObservedPod {
-    const [ip, createdAtMs] = [this.#ip, this.history.acceptedAtMs];
+    const ip = this.#ip;
+    const createdAtMs = this.history.acceptedAtMs;
     const sandboxes =
       ip === undefined
         ? []

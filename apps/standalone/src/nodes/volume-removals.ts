@@ -7,7 +7,8 @@ import type { RestClient } from '@wherry/client';
  * node annotation and waits until its value is empty. Simulated nodes have no such directories.
  */
 export async function confirmVolumeRemovals(client: RestClient, node: Node, signal: AbortSignal): Promise<void> {
-  const [{ name, uid }, annotations] = [node.metadata, requestedRemovals(node)];
+  const { name, uid } = node.metadata;
+  const annotations = requestedRemovals(node);
   if (Object.keys(annotations).length === 0) return;
   try {
     await client.resource(nodes).patch(name, { metadata: { uid, annotations } }, { type: 'merge', signal });

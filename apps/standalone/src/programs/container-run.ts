@@ -106,7 +106,8 @@ export class ContainerRun implements ContainerProgram {
   #startProcess(): void {
     const { container } = this.machine;
     const { command } = this.machine.setup;
-    const [stdout, stderr] = [this.#output('Stdout'), this.#output('Stderr')];
+    const stdout = this.#output('Stdout');
+    const stderr = this.#output('Stderr');
     const onNotSimulated = (what: string, kind: string): void => {
       if (kind === 'command' && !this.stdin) return this.#giveUp(what);
       const line = toBytes(`${this.machine.notice(what)}${container.tty ? '\r' : ''}\n`);

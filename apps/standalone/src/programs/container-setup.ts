@@ -112,7 +112,8 @@ function rootMounts(
   { image, hostname }: Pick<ContainerSetup, 'image' | 'hostname'>,
   createVolume: () => Volume,
 ): Mount[] {
-  const [root, message] = [createVolume(), createVolume()];
+  const root = createVolume();
+  const message = createVolume();
   const owner = { uid: 0, gid: 0, modifiedMs: shared.clock.epochMs() };
   const inRoot = (path: string): string => resolvePath('/', toBytes(path)).slice(1);
   const dns = { clusterDns: [shared.network.names.address], clusterDomain, hostResolvConf: undefined };

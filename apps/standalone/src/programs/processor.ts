@@ -37,7 +37,8 @@ export class Processor implements Worker {
 
   /** Returns the function that a script awaits at each step. @param setBusy is called when it is slowed down, and afterwards */
   createStep(setBusy: (isBusy: boolean) => void): () => Promise<void> | undefined {
-    let [creditMs, lastMs] = [maxCreditMs, this.#clock.monotonicMs()];
+    let creditMs = maxCreditMs;
+    let lastMs = this.#clock.monotonicMs();
     let lastSlice: object | undefined;
     let turn: Promise<void> | undefined;
     const waitForTurn = async (isBusy: boolean): Promise<void> => {
@@ -51,7 +52,9 @@ export class Processor implements Worker {
       lastMs = this.#clock.monotonicMs();
     };
     return () => {
-      const [slice, realMs, nowMs] = [this.#currentSlice(), performance.now(), this.#clock.monotonicMs()];
+      const slice = this.#currentSlice();
+      const realMs = performance.now();
+      const nowMs = this.#clock.monotonicMs();
       if (slice !== lastSlice) creditMs = Math.min(maxCreditMs, creditMs + (nowMs - lastMs) * earnedShare);
       // Scripts take turns at every step, so each pays for the time since the last step of any of them.
       creditMs -= Math.min(realMs - slice.lastStepMs, maxStepMs);

@@ -15,7 +15,8 @@ export async function exec(
 ): Promise<number> {
   const stdin = client.stdin && new Pipe();
   const explain = (bytes: string): string => machine.withNote(bytes);
-  const [stdout, stderr] = [outputOf(client.stdout, explain), outputOf(client.stderr, explain)];
+  const stdout = outputOf(client.stdout, explain);
+  const stderr = outputOf(client.stderr, explain);
   const onNotSimulated = (what: string): void => {
     const line = `${machine.notice(what)}${tty ? '\r' : ''}\n`;
     const stream = client.stderr ?? client.stdout;

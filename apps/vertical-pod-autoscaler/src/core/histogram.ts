@@ -29,7 +29,8 @@ export function withSample(histogram: Histogram, amount: number, weight: number,
   const decay = (sinceMs: number): number => 2 ** ((sinceMs - referenceMs) / halfLifeMs);
   const position = Math.log((Math.max(0, amount) * (growth - 1)) / firstBucketSize[resource] + 1) / Math.log(growth);
   const bucket = clamp(Math.floor(position), 0, bucketCount - 1);
-  const [kept, added] = [decay(histogram.referenceMs), weight * decay(atMs)];
+  const kept = decay(histogram.referenceMs);
+  const added = weight * decay(atMs);
   const weights = histogram.weights.map((old, index) => old * kept + (index === bucket ? added : 0));
   return { resource, referenceMs, weights };
 }

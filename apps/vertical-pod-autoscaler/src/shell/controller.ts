@@ -141,7 +141,8 @@ class Controller {
     const { client, clock, settings } = this.#options;
     const { autoscaler } = checked;
     const { name, namespace, uid, generation } = autoscaler.metadata;
-    const [signal, nowMs] = [this.#signal, clock.epochMs()];
+    const signal = this.#signal;
+    const nowMs = clock.epochMs();
     const memory = memories.get(uid) ?? {
       store: await HistoryStore.load(client, autoscaler, nowMs, signal),
       autoscaler,

@@ -8,7 +8,8 @@ import type { ManifestValues } from './manifest.ts';
  * ConfigMap that records the add-ons of the cluster. An add-on such as `dns` has two keys: `dns` contains the user's
  * choice, `enabled` or `disabled`, and `dns.applied` the values and objects of the last update as JSON.
  */
-const [namespace, name] = ['kube-system', 'wherry-addons'];
+const namespace = 'kube-system';
+const name = 'wherry-addons';
 export const addOnFieldManager = addOnNames.fieldManager;
 
 export interface AppliedObject {
@@ -39,7 +40,8 @@ export type AddOnRecords = (addOn: string) => AddOnRecord;
 export async function readAddOnRecords(client: RestClient): Promise<AddOnRecords> {
   const data = await readData(client);
   return (addOn) => {
-    const [choice, applied] = [data[addOn], data[`${addOn}.applied`]];
+    const choice = data[addOn];
+    const applied = data[`${addOn}.applied`];
     return {
       enabled: choice === undefined ? undefined : choice !== 'disabled',
       applied: applied === undefined ? undefined : parseApplied(`${addOn}.applied`, applied),

@@ -46,7 +46,8 @@ export function readHostKubeconfig(paths: ClusterPaths, name: IdentityName): Kno
     const user = file.users?.find((entry) => entry.name === context?.user)?.user;
     if (cluster === undefined || user === undefined) return damaged;
     const decode = (data: string | undefined) => (data ? Buffer.from(data, 'base64').toString() : undefined);
-    const [ca, cert] = [decode(cluster['certificate-authority-data']), decode(user['client-certificate-data'])];
+    const ca = decode(cluster['certificate-authority-data']);
+    const cert = decode(user['client-certificate-data']);
     for (const pem of [ca, cert]) if (pem !== undefined) void new X509Certificate(pem);
     const lacksKey =
       cert !== undefined && !user['client-key'] && !decode(user['client-key-data'])?.includes('-----END');

@@ -47,7 +47,8 @@ export function canonicalRanges(text: string): string {
 export function rangeProblems(ranges: ClusterRanges, controllerManagerArgs: readonly ExtraArg[] = []): string[] {
   const malformed = malformedRanges(ranges);
   if (malformed.length > 0) return malformed;
-  const [pods, services] = [parseRanges(ranges.podSubnet), parseRanges(ranges.serviceSubnet)];
+  const pods = parseRanges(ranges.podSubnet);
+  const services = parseRanges(ranges.serviceSubnet);
   const nodeMask = Number(controllerManagerArgs.findLast(({ name }) => name === nodeMaskFlag)?.value ?? 64);
   return [
     ...pods.flatMap((range) => podSizeProblems(range, nodeMask)),

@@ -35,7 +35,8 @@ const ipv6ListenFlags: Readonly<Record<DaemonName, string>> = {
 /** Returns the daemons of a host in start order. They are stopped in reverse order. */
 export function hostDaemons(paths: ClusterPaths, host: Host): Component[] {
   const { networking } = host.cluster;
-  const [podCidr, serviceCidr] = [canonicalRanges(networking.podSubnet), canonicalRanges(networking.serviceSubnet)];
+  const podCidr = canonicalRanges(networking.podSubnet);
+  const serviceCidr = canonicalRanges(networking.serviceSubnet);
   const clusterDns = dnsServiceIp(host.cluster);
   const settings = { ...host, podCidr, serviceCidr, clusterDns, resolvConf: resolvConfForPods() };
   const members = storeMembers(host);

@@ -142,7 +142,8 @@ function parseRange(expression: string, bounds: CronFieldBounds): CronRange | st
   const [range = '', stepText, ...moreSteps] = expression.split('/');
   const [low = '', high, ...moreEnds] = range.split('-');
   const star = low === '*' || low === '?';
-  let [start, end] = [bounds.min, bounds.max];
+  let start = bounds.min;
+  let end = bounds.max;
   if (!star) {
     const first = parseNumberOrName(low, bounds);
     if (typeof first === 'string') return first;
@@ -193,7 +194,9 @@ export function nextCronTime(schedule: CronSchedule, afterMs: number, timeZone?:
   const lastYear = clock.toLocalTime(timeMs).getUTCFullYear() + maxYears;
   for (;;) {
     const localTime = clock.toLocalTime(timeMs);
-    const [year, month, day] = [localTime.getUTCFullYear(), localTime.getUTCMonth(), localTime.getUTCDate()];
+    const year = localTime.getUTCFullYear();
+    const month = localTime.getUTCMonth();
+    const day = localTime.getUTCDate();
     if (year > lastYear) return undefined;
     if (!months.values.has(month + 1)) timeMs = clock.startOfDay(year, month + 1, 1);
     else if (!matchesDay(schedule, localTime)) timeMs = clock.startOfDay(year, month, day + 1);

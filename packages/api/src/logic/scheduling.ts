@@ -40,7 +40,8 @@ function matchesNodeSelectorRequirement(requirement: NodeSelectorRequirement, va
       return value === undefined;
     case 'Gt':
     case 'Lt': {
-      const [have, want] = [parseInteger(value), parseInteger(values[0])];
+      const have = parseInteger(value);
+      const want = parseInteger(values[0]);
       if (have === undefined || want === undefined) return false;
       return operator === 'Gt' ? have > want : have < want;
     }

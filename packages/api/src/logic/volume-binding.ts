@@ -84,7 +84,8 @@ export function isVolumeBoundToClaim(volume: PersistentVolume, { metadata }: Per
  * that is reserved for the claim may have another StorageClass.
  */
 export function volumeMismatchReason(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
-  const [volumeSpec, claimSpec] = [volume.spec, claim.spec];
+  const volumeSpec = volume.spec;
+  const claimSpec = claim.spec;
   const size = claimSpec.resources?.requests?.['storage'] ?? '0';
   if (volume.metadata.deletionTimestamp !== undefined)
     return `the volume is marked for deletion "${volume.metadata.name}"`;

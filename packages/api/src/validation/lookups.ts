@@ -16,7 +16,8 @@ export function findByName<T extends { readonly name: string }>(
 
 /** Returns the indexes of the values that equal an earlier one. */
 export function repeatedIndexes(values: readonly string[]): ReadonlySet<number> {
-  const [seen, repeated] = [new Set<string>(), new Set<number>()];
+  const seen = new Set<string>();
+  const repeated = new Set<number>();
   for (const [index, value] of values.entries()) {
     if (seen.has(value)) repeated.add(index);
     seen.add(value);

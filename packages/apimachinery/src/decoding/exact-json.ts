@@ -37,7 +37,8 @@ export function parseExactJson(text: string): unknown {
   for (let pair = pairs.pop(); pair !== undefined; pair = pairs.pop()) {
     const [rounded, quoted] = pair;
     for (const key of Array.isArray(rounded) ? rounded.keys() : Object.keys(rounded)) {
-      const [part, twin] = [rounded[key], quoted[key]];
+      const part = rounded[key];
+      const twin = quoted[key];
       if (typeof part === 'number' && typeof twin === 'string') rounded[key] = jsonInteger(BigInt(twin));
       else if (typeof part === 'object' && part !== null) pairs.push([part as JsonMap, twin as JsonMap]);
     }

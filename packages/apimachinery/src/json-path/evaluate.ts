@@ -126,7 +126,8 @@ function compare(left: unknown, operator: string, right: unknown): boolean {
     if (operator === '!=') return true;
     throw new JsonPathError('incompatible types for comparison');
   }
-  const [a, b] = [left as string | number, right as string | number];
+  const a = left as string | number;
+  const b = right as string | number;
   switch (operator) {
     case '==':
       return a === b;

@@ -231,7 +231,9 @@ function parseSubscript(raw: string): JsonPathStep {
   const slice = /^(-?\d*)(?:(:)(-?\d*)(?::(-?\d*))?)?$/.exec(text);
   if (!slice) throw new JsonPathError(`invalid array index ${text}`);
   const number = (digits: string | undefined): number | undefined => (digits ? Number(digits) : undefined);
-  const [from, to, step] = [number(slice[1]), number(slice[3]), number(slice[4])];
+  const from = number(slice[1]);
+  const to = number(slice[3]);
+  const step = number(slice[4]);
   return {
     kind: 'slice',
     index: slice[2] === undefined,

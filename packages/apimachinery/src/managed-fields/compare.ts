@@ -73,13 +73,15 @@ class Comparer {
   #compareAs(shape: Shape, before: unknown, after: unknown): boolean {
     if (shape.kind === 'scalar' || shape.atomic) return this.#leaf(before, after);
     if (shape.kind === 'map') {
-      const [from, to] = [asMap(before), asMap(after)];
+      const from = asMap(before);
+      const to = asMap(after);
       // An empty map differs from an absent one.
       if (isEmptyMap(from) && isEmptyMap(to)) return this.#leaf(before, after);
       this.#compareMaps(shape.schema, from ?? {}, to ?? {});
       return false;
     }
-    const [from, to] = [asList(before) ?? [], asList(after) ?? []];
+    const from = asList(before) ?? [];
+    const to = asList(after) ?? [];
     if (from.length === 0 && to.length === 0) return this.#leaf(before, after);
     this.#compareLists(shape.list!, from, to);
     return false;

@@ -246,7 +246,8 @@ export class FieldSetBuilder {
 
   /** Adds the current path and, if `below` is given, the paths below it. Call it after all other calls for these paths. */
   insert(below: FieldSet = leafNode): void {
-    const [nodes, path] = [this.#nodes, this.#path];
+    const nodes = this.#nodes;
+    const path = this.#path;
     if (path.length === 0) return;
     // The key `.` marks a node that has children and is also in the set itself.
     if (nodes.length > path.length) return void (nodes.at(-1)!['.'] = leafNode);

@@ -16,11 +16,13 @@ export function mergeConfiguration(schema: Schema, live: unknown, applied: unkno
   if (shape.kind !== shapeOf(schema, live).kind || shape.kind === 'scalar' || shape.atomic) return applied;
   // An empty or null collection in the configuration does not clear the live one.
   if (shape.kind === 'map') {
-    const [from, to] = [asMap(live), asMap(applied)];
+    const from = asMap(live);
+    const to = asMap(applied);
     if (isEmptyMap(to)) return isEmptyMap(from) ? applied : live;
     return mergeMaps(shape.schema, from ?? {}, to ?? {});
   }
-  const [from, to] = [asList(live) ?? [], asList(applied) ?? []];
+  const from = asList(live) ?? [];
+  const to = asList(applied) ?? [];
   if (to.length === 0) return from.length === 0 ? applied : live;
   return mergeLists(shape.list!, from, to);
 }
@@ -129,7 +131,8 @@ function removeFromList(list: ListSchema, items: unknown[], set: FieldSet): unkn
 
 /** Removes the nulls with which removeFields() marked fields that became empty. */
 export function dropEmptiedFields(before: unknown, pruned: unknown): unknown {
-  const [from, to] = [asMap(before), asMap(pruned)];
+  const from = asMap(before);
+  const to = asMap(pruned);
   if (from === undefined || to === undefined || from === to) return pruned;
   const result = { ...to };
   for (const name of Object.keys(to)) {

@@ -253,10 +253,8 @@ function* addBackOwnedFields(
 ): Steps<unknown> {
   const other = versionedSchemaOf(write, apiVersion);
   if (other === undefined) return pruned;
-  const [convertedObject, prunedObject] = [
-    other.convertTo(targetSchema.convertFrom(converted)),
-    other.convertTo(targetSchema.convertFrom(pruned)),
-  ];
+  const convertedObject = other.convertTo(targetSchema.convertFrom(converted));
+  const prunedObject = other.convertTo(targetSchema.convertFrom(pruned));
   const prunedFields = yield* fieldsWithParents(other.schema, prunedObject);
   const ownedFields = withNamedFields(owned, other.schema);
   yield;

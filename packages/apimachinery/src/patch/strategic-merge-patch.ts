@@ -25,7 +25,8 @@ function interleave(left: unknown[], right: unknown[], livePositions: Map<unknow
   let i = 0;
   let j = 0;
   while (i < left.length && j < right.length) {
-    const [a, b] = [livePositions.get(keyOf(left[i])), livePositions.get(keyOf(right[j]))];
+    const a = livePositions.get(keyOf(left[i]));
+    const b = livePositions.get(keyOf(right[j]));
     if (a !== undefined && b !== undefined && a < b) result.push(left[i++]);
     else result.push(right[j++]);
   }

@@ -162,7 +162,8 @@ export class Compiler {
 
   /** Compiles the growth of a list in an accumulator. Nothing else reads the list, so it grows in place. */
   #append(accumulator: Expr, items: Expr): EvaluationStep {
-    const [list, added] = [this.compile(accumulator), this.compile(items)];
+    const list = this.compile(accumulator);
+    const added = this.compile(items);
     return (state) => {
       const grown = list(state) as unknown[];
       for (const item of added(state) as unknown[]) grown.push(item);
@@ -219,7 +220,8 @@ export class Compiler {
 
   #index(name: string, args: readonly Expr[]): EvaluationStep {
     const [operand, key] = args as [Expr, Expr];
-    const [target, index] = [this.compile(operand), this.compile(key)];
+    const target = this.compile(operand);
+    const index = this.compile(key);
     // As in upstream, the access costs less if the index is a variable or a part of one, which has a cost of its own.
     const cost = this.#accessCost(operand) - (isPath(key) ? 1 : 0);
     const isOptional = name !== '_[_]';
@@ -303,12 +305,14 @@ export class Compiler {
   }
 
   #fold({ range, variable, variable2, accumulator, init, condition, step, result }: Comprehension): EvaluationStep {
-    const [items, start] = [this.compile(range), this.compile(init)];
+    const items = this.compile(range);
+    const start = this.compile(init);
     const depth = this.#scope.length;
     const slot = this.#define(accumulator);
     const first = this.#define(variable);
     const second = variable2 === undefined ? undefined : this.#define(variable2);
-    const [goesOn, next] = [this.compile(condition), this.compile(step)];
+    const goesOn = this.compile(condition);
+    const next = this.compile(step);
     this.#scope.length = depth + 1;
     const end = this.compile(result);
     this.#scope.length = depth;

@@ -125,7 +125,8 @@ function comparisonCost(list: readonly unknown[]): number {
 }
 
 function operatorCost(name: string, { params }: Overload, args: readonly unknown[]): number {
-  const [left, right] = [() => valueSize(args[0]), () => valueSize(args[1])];
+  const left = () => valueSize(args[0]);
+  const right = () => valueSize(args[1]);
   switch (name) {
     case 'containsIP':
     case 'containsCIDR': {

@@ -176,7 +176,8 @@ function estimateOperator(
   own: SizeRange,
   args: readonly EstimatedArgument[],
 ): CallEstimate {
-  const [left, right] = [sizeOf(args[0]), sizeOf(args[1])];
+  const left = sizeOf(args[0]);
+  const right = sizeOf(args[1]);
   const isText = params[0]?.kind === 'string' || params[0]?.kind === 'bytes';
   switch (name) {
     case '_==_':
@@ -242,7 +243,8 @@ function elementSize({ declared }: EstimatedArgument): SizeRange {
 }
 
 function estimateJoin(list: EstimatedArgument, separator: EstimatedArgument | undefined): CallEstimate {
-  const [count, element] = [sizeOf(list), elementSize(list)];
+  const count = sizeOf(list);
+  const element = elementSize(list);
   let size: SizeRange = { min: count.min * element.min, max: product(count.max, element.max) };
   if (separator !== undefined) {
     const own = sizeOf(separator);

@@ -191,7 +191,8 @@ class Estimator {
   }
 
   #joinEntries(expr: Expr, a: Expr, b: Expr): void {
-    const [left, right] = [this.#entriesOf(a), this.#entriesOf(b)];
+    const left = this.#entriesOf(a);
+    const right = this.#entriesOf(b);
     if (left === undefined || right === undefined) return;
     this.#entries.set(expr, { key: union(left.key, right.key), value: union(left.value, right.value) });
   }
@@ -274,7 +275,8 @@ class Estimator {
   }
 
   #copySizes(to: Expr, from: Expr): void {
-    const [size, entries] = [this.#size(from), this.#entriesOf(from)];
+    const size = this.#size(from);
+    const entries = this.#entriesOf(from);
     if (size !== undefined) this.#sizes.set(to, size);
     if (entries !== undefined) this.#entries.set(to, entries);
   }

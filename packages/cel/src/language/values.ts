@@ -351,7 +351,8 @@ export function identityText(value: unknown): string | undefined {
   if (Array.isArray(value) && itemIdentityOf(value) === undefined) return textOfAll('[', value.map(identityText));
   if (!isMapValue(value)) return undefined;
   const entries = mapEntries(value).map(([key, item]) => {
-    const [name, text] = [identityText(key), identityText(item)];
+    const name = identityText(key);
+    const text = identityText(item);
     return name === undefined || text === undefined ? undefined : `${name}:${text}`;
   });
   return textOfAll(

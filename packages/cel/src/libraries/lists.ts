@@ -101,7 +101,8 @@ function add(a: unknown, b: unknown): unknown {
   if (a instanceof Duration && b instanceof Duration) return new Duration(a.nanos + b.nanos);
   if (a instanceof UnsignedInt && b instanceof UnsignedInt) return new UnsignedInt(a.value + b.value);
   if (typeof a === 'bigint' && typeof b === 'bigint') return checkInt64(a + b);
-  const [left, right] = [toNumber(a), toNumber(b)];
+  const left = toNumber(a);
+  const right = toNumber(b);
   if (left === undefined || right === undefined) throw new EvaluationError('no such overload');
   return Number(left) + Number(right);
 }

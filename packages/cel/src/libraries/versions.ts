@@ -42,7 +42,8 @@ export class SemanticVersion {
  */
 function comparePart(a: string, b: string | undefined): number {
   if (b === undefined) return 1;
-  const [isNumber, otherIsNumber] = [/^\d+$/.test(a), /^\d+$/.test(b)];
+  const isNumber = /^\d+$/.test(a);
+  const otherIsNumber = /^\d+$/.test(b);
   if (isNumber !== otherIsNumber) return isNumber ? -1 : 1;
   const [left, right] = isNumber ? [BigInt(a), BigInt(b)] : [a, b];
   return left < right ? -1 : left > right ? 1 : 0;

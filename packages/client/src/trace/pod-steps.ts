@@ -9,7 +9,8 @@ const firstStatusMs = 1_000;
 
 export function podSteps({ spec, status }: Pod, title: string, step: StepMaker): Step[] {
   const condition = (type: string) => status?.conditions?.find((each) => each.type === type);
-  const [scheduled, ready] = [condition('PodScheduled'), condition('Ready')];
+  const scheduled = condition('PodScheduled');
+  const ready = condition('Ready');
   const steps: Step[] = [];
   if (scheduled?.status === 'True' && spec.nodeName !== undefined) {
     const scheduler = spec.schedulerName ?? 'default-scheduler';

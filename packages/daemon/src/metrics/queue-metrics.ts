@@ -62,13 +62,15 @@ export function queueMetrics(registry: Registry): (name: string) => QueueMetrics
     const times: QueueTimes = { added: new Map(), started: new Map() };
     // A controller that becomes the leader again has a new queue.
     queues.set(name, times);
-    const [add, retry] = [adds.labels({ name }), retries.labels({ name })];
+    const add = adds.labels({ name });
+    const retry = retries.labels({ name });
     // As in client-go, all series exist from the start, so that rates include the first event.
     add.inc(0);
     retry.inc(0);
     waited.zero({ name });
     worked.zero({ name });
-    const [wait, work] = [waited.labels({ name }), worked.labels({ name })];
+    const wait = waited.labels({ name });
+    const work = worked.labels({ name });
     return {
       added(key) {
         add.inc();

@@ -17,7 +17,8 @@ export function describeLastUpdate(view: ClusterView, pod: Pod): string[] {
     .ownedBy(view.topOf(pod), 'ReplicaSet')
     .toSorted((a, b) => revisionOf(b) - revisionOf(a));
   if (last === undefined || previous === undefined || last !== view.ownerOf(pod)) return [];
-  const [before, after] = [settingsOf(podSpecOf(previous)), settingsOf(podSpecOf(last))];
+  const before = settingsOf(podSpecOf(previous));
+  const after = settingsOf(podSpecOf(last));
   const changed = Object.keys({ ...before, ...after }).filter(
     (key) => JSON.stringify(before[key]) !== JSON.stringify(after[key]),
   );

@@ -124,7 +124,8 @@ function explainQuota(view: ClusterView, owner: PodOwner, name: string, requeste
   const { hard = {}, used = {} } = quota?.status ?? {};
   const needed = requested.split(',').flatMap((pair) => {
     const [resource = '', text = ''] = pair.split('=');
-    const [amount, limit] = [tryParseQuantity(text), hard[resource]];
+    const amount = tryParseQuantity(text);
+    const limit = hard[resource];
     if (typeof amount === 'string' || typeof limit !== 'string') return [];
     const sum = addQuantities(used[resource] ?? '0', amount);
     return compareQuantities(sum, limit) > 0 ? [{ resource, text, limit }] : [];

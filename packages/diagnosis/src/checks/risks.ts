@@ -53,7 +53,8 @@ function* checkVariables(workload: KubeObject): Iterable<Fault> {
     const [name] =
       [...Map.groupBy(env, (one) => one.name)].find(([, group]) => new Set(group.map(({ value }) => value)).size > 1) ??
       [];
-    const [first, last] = [env.findIndex((one) => one.name === name), env.findLastIndex((one) => one.name === name)];
+    const first = env.findIndex((one) => one.name === name);
+    const last = env.findLastIndex((one) => one.name === name);
     if (!name || env.slice(first + 1, last + 1).some(({ value }) => value?.includes(`$(${name})`))) continue;
     const repair = jsonPatchPodsCommands(workload, `remove the first ${name}`, [
       { op: 'test', path: `/containers/${index}/env/${last}/name`, value: name },

@@ -69,7 +69,8 @@ export function checkGrant(
 
 function checkClass(view: ClusterView, gateway: Gateway): Fault | undefined {
   const { gatewayClassName: name } = gateway.spec;
-  const [reason, subject] = ['NoGatewayController', `No controller serves ${titleOf(gateway)}, because`];
+  const reason = 'NoGatewayController';
+  const subject = `No controller serves ${titleOf(gateway)}, because`;
   if (view.isMissing('GatewayClass', name)) {
     const classes = namesOf(view.list('GatewayClass'));
     const patch = replaceCommand(

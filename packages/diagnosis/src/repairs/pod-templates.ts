@@ -74,7 +74,8 @@ function differences(path: string, before: unknown, after: unknown): Operation[]
   if (after === undefined) return [{ op: 'remove', path }];
   if (typeof before !== 'object' || typeof after !== 'object')
     return [{ op: before === undefined ? 'add' : 'replace', path, value: after }];
-  const [old, wanted] = [new Map(Object.entries(before ?? {})), new Map(Object.entries(after ?? {}))];
+  const old = new Map(Object.entries(before ?? {}));
+  const wanted = new Map(Object.entries(after ?? {}));
   return [...new Set([...old.keys(), ...wanted.keys()])].flatMap((key) =>
     differences(`${path}/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`, old.get(key), wanted.get(key)),
   );

@@ -63,7 +63,8 @@ export class Allowance {
     const [field, resource] = parseKey(key);
     const ofPod = spec.resources?.[field]?.[resource];
     if (ofPod !== undefined) return parseAmount(resource, ofPod);
-    let [running, peak] = [0, 0];
+    let running = 0;
+    let peak = 0;
     for (const container of spec.initContainers ?? []) {
       const amount = this.amountOf(container, field, resource) ?? 0;
       peak = Math.max(peak, running + amount);

@@ -15,8 +15,10 @@ function compareValues(a: unknown, b: unknown): number {
   if (a === undefined || a === null) return b === undefined || b === null ? 0 : -1;
   if (b === undefined || b === null) return 1;
   if (isNumeric(a) && isNumeric(b)) return a < b ? -1 : a > b ? 1 : 0;
-  const [left, right] = [formatGoValue(a), formatGoValue(b)];
-  const [x, y] = [quantity(left), quantity(right)];
+  const left = formatGoValue(a);
+  const right = formatGoValue(b);
+  const x = quantity(left);
+  const y = quantity(right);
   return x !== undefined && y !== undefined ? x - y : naturalOrder(left, right);
 }
 

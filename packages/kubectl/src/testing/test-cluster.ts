@@ -37,7 +37,8 @@ export async function startTestCluster(): Promise<TestCluster> {
     apiserver,
     directory,
     async wherry(line, options = {}) {
-      const [out, err] = [collector(options.onOutput), collector()];
+      const out = collector(options.onOutput);
+      const err = collector();
       const code = await runProgram(wordsOf(line), kubectlCommands, {
         stdin: Readable.from(options.stdin === undefined ? [] : [Buffer.from(options.stdin)]),
         stdout: out.stream,

@@ -12,7 +12,8 @@ export async function findLostFile(path: string): Promise<DiskError | undefined>
   const names = await readdir(path);
   const numbersOf = (pattern: RegExp): number[] =>
     names.filter((name) => pattern.test(name)).map((name) => Number.parseInt(name, 10));
-  const [logs, tables] = [numbersOf(/^\d+\.log$/), numbersOf(/^\d+\.(ldb|sst)$/)];
+  const logs = numbersOf(/^\d+\.log$/);
+  const tables = numbersOf(/^\d+\.(ldb|sst)$/);
   // The creation of the database may have been interrupted.
   if (logs.length + tables.length === 0) return undefined;
   const pointer = join(path, 'CURRENT');

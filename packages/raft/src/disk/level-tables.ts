@@ -81,7 +81,8 @@ function readHandles(table: Buffer, from: number, to: number, count: number): Bl
   const handles: BlockHandle[] = [];
   const cursor = { position: from, end: to };
   for (let i = 0; i < count; i++) {
-    const [offset, size] = [readInteger(table, cursor), readInteger(table, cursor)];
+    const offset = readInteger(table, cursor);
+    const size = readInteger(table, cursor);
     if (!(offset + size + trailerBytes <= table.length)) return undefined;
     handles.push({ offset, size });
   }

@@ -135,12 +135,14 @@ function readMessage(reader: ByteReader): Message {
     case 'voteReply':
       return { type, ...head, granted: reader.flag() };
     case 'append': {
-      const [prevIndex, prevTerm] = [reader.integer(), reader.integer()];
+      const prevIndex = reader.integer();
+      const prevTerm = reader.integer();
       const entries = Array.from({ length: reader.count() }, () => readEntry(reader));
       return { type, ...head, prevIndex, prevTerm, entries, commit: reader.integer() };
     }
     case 'appendReply': {
-      const [index, rejected] = [reader.integer(), reader.flag()];
+      const index = reader.integer();
+      const rejected = reader.flag();
       return { type, ...head, index, rejected, hintIndex: reader.integer(), hintTerm: reader.integer() };
     }
     case 'heartbeat':
@@ -166,7 +168,8 @@ function readMessage(reader: ByteReader): Message {
 
 function readEntry(reader: ByteReader): Entry {
   const type = readEntryType(reader);
-  const [term, index] = [reader.integer(), reader.integer()];
+  const term = reader.integer();
+  const index = reader.integer();
   return { type, term, index, timeMs: reader.double(), data: reader.data() };
 }
 
@@ -178,7 +181,9 @@ function readEntryType(reader: ByteReader): Entry['type'] {
 }
 
 function readSnapshotMetadata(reader: ByteReader): SnapshotMetadata {
-  const [index, term, timeMs] = [reader.integer(), reader.integer(), reader.double()];
+  const index = reader.integer();
+  const term = reader.integer();
+  const timeMs = reader.double();
   const ids = (): NodeId[] => Array.from({ length: reader.count() }, () => reader.integer());
   const configuration: Configuration = { voters: ids(), learners: ids() };
   return { index, term, timeMs, configuration };

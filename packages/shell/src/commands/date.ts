@@ -22,11 +22,20 @@ export function formatDate(format: string, epochMs: number): string {
   checkSize(format.length, chunkBytes);
   const time = new Date(epochMs);
   const [Y = '', m, d = '', H, M, S] = time.toISOString().split(/\D/);
-  const [A, B] = [days[time.getUTCDay()]!, months[time.getUTCMonth()]!];
-  const [a, b, y, e] = [A.slice(0, 3), B.slice(0, 3), Y.slice(2), d.replace(/^0/, ' ')];
-  const [F, T, D, R] = [`${Y}-${m}-${d}`, `${H}:${M}:${S}`, `${m}/${d}/${y}`, `${H}:${M}`];
-  const [I, p] = [String(Number(H) % 12 || 12).padStart(2, '0'), Number(H) < 12 ? 'AM' : 'PM'];
-  const [s, w] = [Math.floor(epochMs / 1000), time.getUTCDay()];
+  const A = days[time.getUTCDay()]!;
+  const B = months[time.getUTCMonth()]!;
+  const a = A.slice(0, 3);
+  const b = B.slice(0, 3);
+  const y = Y.slice(2);
+  const e = d.replace(/^0/, ' ');
+  const F = `${Y}-${m}-${d}`;
+  const T = `${H}:${M}:${S}`;
+  const D = `${m}/${d}/${y}`;
+  const R = `${H}:${M}`;
+  const I = String(Number(H) % 12 || 12).padStart(2, '0');
+  const p = Number(H) < 12 ? 'AM' : 'PM';
+  const s = Math.floor(epochMs / 1000);
+  const w = time.getUTCDay();
   const fields = { Y, m, d, H, M, S, A, B, a, b, y, e, F, T, D, R, I, p, s, w, u: w || 7, Z: 'UTC', z: '+0000' };
   return format.replace(/%(.)/g, (all, letter: string) => {
     const field = { ...fields, n: '\n', t: '\t', '%': '%' }[letter];

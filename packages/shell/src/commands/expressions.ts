@@ -79,7 +79,8 @@ export function testUnary(task: Task, operator: string, operand: string): boolea
 export function testBinary(task: Task, left: string, operator: string, right: string): boolean {
   if (!operator.startsWith('-')) return compare(left, operator, right);
   if (!numeric.has(operator)) {
-    const [a, b] = [findEntry(task, left), findEntry(task, right)];
+    const a = findEntry(task, left);
+    const b = findEntry(task, right);
     if (!a || !b) return false;
     return operator === '-ef' ? a === b : compare(a.modifiedMs, operator === '-nt' ? '>' : '<', b.modifiedMs);
   }

@@ -110,7 +110,8 @@ export function expandSet(set: string): string {
     /\[:([a-z]+):\]|\\([^])|([^])-([^])/g,
     (all, name: string, quoted?: string, from?: string, to = '') => {
       if (from === undefined) return quoted ?? (classes.has(name) ? expandSet(classes.get(name)!) : all);
-      const [first, last] = [from.charCodeAt(0), String(to).charCodeAt(0)];
+      const first = from.charCodeAt(0);
+      const last = String(to).charCodeAt(0);
       return Array.from({ length: last - first + 1 }, (_, index) => String.fromCharCode(first + index)).join('');
     },
   );

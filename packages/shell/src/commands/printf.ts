@@ -15,7 +15,8 @@ export async function printf(task: Task, args = task.args): Promise<number> {
   const [format, ...values] = args[0] === '--' ? args.slice(1) : args;
   if (format === undefined) throw new CommandError('usage: printf FORMAT [ARGUMENT...]', 2);
   if (format === '-v') throw new NotSimulated('the option -v of printf');
-  let [used, status] = [0, 0];
+  let used = 0;
+  let status = 0;
   const numberOf = (text?: string) => (text === '*' ? Number(values[used++]) || 0 : Number(text));
   do {
     let output = '';

@@ -70,7 +70,8 @@ export async function kill(task: Task, args = task.args): Promise<number> {
 export function timeout(task: Task): Promise<void> {
   const options = new Options(task, '+ s=');
   const [duration = '', ...command] = options.expect(2);
-  const [ms, signal] = [parseDurationMs(duration), parseSignal(options.get('s') ?? 'TERM')];
+  const ms = parseDurationMs(duration);
+  const signal = parseSignal(options.get('s') ?? 'TERM');
   const watcher = task.fork(async () => {
     await watcher.sleep(ms || Infinity);
     if (signal !== 'EXIT') task.kill(signal);
@@ -82,8 +83,11 @@ export function timeout(task: Task): Promise<void> {
 export async function xargs(task: Task): Promise<void> {
   const options = new Options(task, '+ n= I= r');
   const command = options.operands.length > 0 ? options.operands : ['echo'];
-  const [marker, maxCount] = [options.get('I'), options.count('n', Infinity)];
-  let [batch, batchBytes, mustRun] = [[] as string[], 0, !options.has('r') && !marker];
+  const marker = options.get('I');
+  const maxCount = options.count('n', Infinity);
+  let batch = [] as string[];
+  let batchBytes = 0;
+  let mustRun = !options.has('r') && !marker;
   const flush = async () => {
     if (marker) checkSize(sizeOf(command) + command.join().split(marker).length * batchBytes);
     const line = marker ? command.map((arg) => arg.split(marker).join(batch[0])) : [...command, ...batch];

@@ -16,7 +16,8 @@ export async function sed(task: Task): Promise<void> {
   if (!options.has('i')) return edit(task, rules, options.operands, task.file(1), options.has('n'));
   for await (const [, name] of inputs(task, options.expect(1))) {
     // The real command replaces the file, so it needs a writable folder, and fails on a mount point.
-    const [path, draft] = [task.path(name), `${task.path(name)}.${task.pid}.sed`];
+    const path = task.path(name);
+    const draft = `${task.path(name)}.${task.pid}.sed`;
     const output = withErrorPrefix(`can't create temp file '${name}XXXXXX'`, () => open(task, draft, 'write'));
     await edit(task, rules, [name], output, options.has('n'));
     const { mode, uid, gid } = task.files.require(path);
@@ -55,12 +56,15 @@ async function parseRules(task: Task, script: string, isExtended: boolean): Prom
   task.hold(32 * script.length);
   const rules: Rule[] = [];
   for (take(/^[\s;]*/); rest !== ''; take(/^[\s;]*/)) {
-    const [from, to] = [await address(), take(/^,/) ? await address() : undefined];
+    const from = await address();
+    const to = take(/^,/) ? await address() : undefined;
     const isNegated = take(/^ *!? */).includes('!');
     let action: Rule['action'] = take(/^[spdq]/);
     if (action === 's') {
       const delimiter = take(/^./) || '/';
-      const [pattern, replacement, flags] = [untilEndOfRegex(delimiter), until(delimiter), take(/^[gpiI\d]*/)];
+      const pattern = untilEndOfRegex(delimiter);
+      const replacement = until(delimiter);
+      const flags = take(/^[gpiI\d]*/);
       const search = await compileRegex(task, pattern, { isExtended, ignoresCase: /i/i.test(flags) });
       action = { search, replacement, flags };
     }
@@ -71,14 +75,17 @@ async function parseRules(task: Task, script: string, isExtended: boolean): Prom
 }
 
 async function edit(task: Task, rules: Rule[], names: string[], output: OpenFile, isQuiet: boolean): Promise<void> {
-  let [number, fileNumber, missingNewline] = [0, 0, ''];
+  let number = 0;
+  let fileNumber = 0;
+  let missingNewline = '';
   for await (const [file] of inputs(task, names)) {
     const isLastFile = ++fileNumber >= names.length;
     // Reading ahead only for the address $ keeps `tail -f | sed` from lagging by one line.
     const isLastLine = async () => isLastFile && (file.unread = ((await task.read(file)) ?? '') + file.unread) === '';
     for (let line; (line = await readLine(task, file)) !== undefined; ) {
       number++;
-      let [text, ending] = [line.replace('\n', ''), ''];
+      let text = line.replace('\n', '');
+      let ending = '';
       const newline = line.slice(text.length);
       const print = async () => {
         await task.write(output, missingNewline + text + newline);
@@ -114,7 +121,9 @@ async function edit(task: Task, rules: Rule[], names: string[], output: OpenFile
 /** Returns undefined if nothing was replaced. */
 async function substitute(task: Task, { search, replacement, flags }: Substitution, text: string) {
   const first = Number(/[1-9]\d*/.exec(flags)?.[0] ?? 1);
-  let [result, end, count] = ['', 0, 0];
+  let result = '';
+  let end = 0;
+  let count = 0;
   for (let match, from = 0; (count < first || flags.includes('g')) && (match = await search(text, from)); ) {
     from = Math.max(match.end, match.start + 1);
     if (count > 0 && match.end === end) continue;

@@ -63,7 +63,8 @@ export async function base64(task: Task): Promise<void> {
       for (const part of parts) await task.print(atob(part.length % 4 === 1 ? part.slice(0, -1) : part));
       if (text.length % 4 !== 0) throw new CommandError('truncated input');
     } else {
-      const [text, width] = [btoa(data), options.count('w', 76)];
+      const text = btoa(data);
+      const width = options.count('w', 76);
       if (width === 0) return task.print(text);
       for (let at = 0; at < text.length; at += width) await task.print(`${text.slice(at, at + width)}\n`);
     }
@@ -107,7 +108,8 @@ export async function tail(task: Task): Promise<void> {
   const offsets = new Map<string, number>();
   for await (const [file, name] of inputs(task, options.operands, cannotOpen)) {
     await announce(name);
-    let [offset, last] = [0, ''];
+    let offset = 0;
+    let last = '';
     if (amount.startsWith('+')) {
       offset = await copy(task, file, { write() {} }, count - 1, unit);
       offset += await copy(task, file, task.file(1), Infinity, 'bytes');

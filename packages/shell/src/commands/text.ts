@@ -119,7 +119,8 @@ export async function sort(task: Task): Promise<void> {
 
 export async function uniq(task: Task): Promise<void> {
   const options = new Options(task, 'c d u');
-  let [previous, count] = ['', 0];
+  let previous = '';
+  let count = 0;
   const flush = async () => {
     const prefix = options.has('c') ? `${String(count).padStart(7)} ` : '';
     if (count > 0 && !options.has(count > 1 ? 'u' : 'd')) await task.print(`${prefix}${previous}\n`);
@@ -157,11 +158,15 @@ export async function awk(task: Task): Promise<void> {
 
 /** Returns the number of selected lines. */
 async function grepFile(task: Task, options: Options, search: Search, file: OpenFile, label: string[]) {
-  const [before, after] = [options.count('B', options.count('C', 0)), options.count('A', options.count('C', 0))];
+  const before = options.count('B', options.count('C', 0));
+  const after = options.count('A', options.count('C', 0));
   const needsOne = options.has('q') || options.has('l');
   const maxCount = needsOne ? 1 : options.count('m', Infinity);
   const context: string[] = [];
-  let [count, number, lastShown, showUntil] = [0, 0, 0, 0];
+  let count = 0;
+  let number = 0;
+  let lastShown = 0;
+  let showUntil = 0;
   const show = async (text: string, at: number, separator: string) => {
     if (needsOne || options.has('c')) return;
     if (before + after > 0 && lastShown > 0 && at > lastShown + 1) await task.print('--\n');

@@ -17,8 +17,10 @@ export type User = { readonly uid: number; readonly gid: number; readonly groups
 export const access = { read: 4, write: 2, execute: 1 };
 export const deviceEntry: Entry = { ...folderEntry, data: '', mode: 0o666 };
 const devices = ['null', 'zero', 'random', 'urandom', 'stdin', 'stdout', 'stderr'].map((name) => `/dev/${name}`);
-const [setGroupBit, stickyBit] = [0o2000, 0o1000];
-const [maxPathBytes, maxPathDepth] = [1024, 32];
+const setGroupBit = 0o2000;
+const stickyBit = 0o1000;
+const maxPathBytes = 1024;
+const maxPathDepth = 32;
 
 /** The mounted volumes as one user sees them. The first mount is '/'. Failures are FileErrors. */
 export class FileSystem {
@@ -145,7 +147,8 @@ export class FileSystem {
   }
 
   #removable(path: string) {
-    const [entry, parent] = [this.require(path), this.require(parentOf(path), access.write)];
+    const entry = this.require(path);
+    const parent = this.require(parentOf(path), access.write);
     const isOwner = [0, entry.uid, parent.uid].includes(this.user.uid);
     if (parent.mode & stickyBit && !isOwner) throw new FileError('Operation not permitted');
     if (this.#isFixed(path)) throw new FileError('Device or resource busy');

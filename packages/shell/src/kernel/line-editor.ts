@@ -46,7 +46,8 @@ export class LineEditor {
   }
 
   press(key: string): string {
-    const [cursor, end] = [this.#cursor, this.#line.length];
+    const cursor = this.#cursor;
+    const end = this.#line.length;
     const is = (...keys: string[]) => keys.includes(key.replace(/^\x1b[[O]/, '['));
     if (is('\x7f', '\b')) return this.#replace(Math.max(0, cursor - 1), cursor);
     if (is('\x04', '[3~')) return this.#replace(cursor, cursor + 1);
@@ -83,19 +84,22 @@ export class LineEditor {
   }
 
   #drawAfter(text: string): string {
-    const [cursor, toEnd] = [this.#cursor, this.moveToEnd()];
+    const cursor = this.#cursor;
+    const toEnd = this.moveToEnd();
     this.#cursor = 0;
     return toEnd + text + this.#prompt + this.moveToEnd() + this.#move(cursor);
   }
 
   #replace(start: number, end: number, text = ''): string {
-    const [toStart, added] = [this.#move(start), Array.from(text)];
+    const toStart = this.#move(start);
+    const added = Array.from(text);
     const erase = this.#line.splice(start, end - start, ...added).length > 0 ? '\x1b[J' : '';
     return toStart + this.moveToEnd() + erase + this.#move(start + added.length);
   }
 
   #move(to: number): string {
-    const [from, columns] = [this.#cursor, this.#columns()];
+    const from = this.#cursor;
+    const columns = this.#columns();
     this.#cursor = to;
     const start = this.#prompt.replaceAll(/\x1b\[[\d;]*[@-~]/g, '').length;
     const column = (start + to) % columns;

@@ -84,7 +84,8 @@ export function socketPair(): [Socket, Socket] {
       incoming.close();
     },
   });
-  const [first, second] = [new Pipe(), new Pipe()];
+  const first = new Pipe();
+  const second = new Pipe();
   return [socket(first, second), socket(second, first)];
 }
 

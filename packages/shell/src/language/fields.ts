@@ -92,7 +92,8 @@ function* expandBraces(word: Word, depth = 0): Generator<Word | undefined> {
   checkSize(depth, 32);
   for (const part of word.parts ?? []) {
     if (part.type !== 'BraceExpansion') continue;
-    const [before, after] = [word.text.slice(0, part.pos - word.pos), word.text.slice(part.end - word.pos)];
+    const before = word.text.slice(0, part.pos - word.pos);
+    const after = word.text.slice(part.end - word.pos);
     let isExpanded = false;
     for (const choice of choices(part.text.slice(1, -1))) {
       isExpanded = true;
@@ -116,7 +117,8 @@ function* choices(body: string): Generator<string> {
     }
     return;
   }
-  let [depth, start] = [0, 0];
+  let depth = 0;
+  let start = 0;
   for (const { 0: token, index } of body.matchAll(/\\.|'[^']*'|"[^"]*"|[{}(),]/g)) {
     depth += Number('{('.includes(token)) - Number('})'.includes(token));
     if (token !== ',' || depth > 0) continue;

@@ -75,7 +75,8 @@ async function dispatch(shell: Shell, words: string[], isLast: boolean): Promise
   const [name = '', ...args] = skipsFunctions ? words.slice(1) : words;
   const defined = !skipsFunctions && shell.functions.get(name);
   if (defined) return callFunction(shell, defined.body, defined.source, args);
-  const [program, builtin] = [builtinPrograms.get(name), builtins.get(name)];
+  const program = builtinPrograms.get(name);
+  const builtin = builtins.get(name);
   try {
     if (program) return (await program(shell.task, args)) ?? 0;
     if (builtin) return (await builtin(shell, args, name)) ?? 0;

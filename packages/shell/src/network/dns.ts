@@ -51,7 +51,9 @@ export async function nslookup(task: Task): Promise<number> {
 export async function dig(task: Task): Promise<number> {
   const options = new Options(task, 't= x');
   if (!task.args.includes('+short')) throw new NotSimulated('dig without +short');
-  let [name, type, server] = ['', options.get('t') ?? (options.has('x') ? 'PTR' : 'A'), readConfiguration(task).server];
+  let name = '';
+  let type = options.get('t') ?? (options.has('x') ? 'PTR' : 'A');
+  let server = readConfiguration(task).server;
   for (const arg of options.operands.filter((arg) => arg !== '+short' && arg !== '+search')) {
     if (arg.startsWith('@')) server = await requireHost(task, arg.slice(1));
     else if (knownTypes.some((known) => known === arg.toUpperCase())) type = arg;

@@ -15,14 +15,17 @@ const contentTypes = new Map(Object.entries({ ...texts, ...images }));
 
 export async function httpd(task: Task): Promise<void> {
   const options = new Options(task, 'f v p= h=');
-  const [home, endpoint] = [options.get('h') ?? '.', options.get('p') ?? '80'];
+  const home = options.get('h') ?? '.';
+  const endpoint = options.get('p') ?? '80';
   withErrorPrefix(`can't change directory to '${home}'`, () => task.files.requireFolder(task.path(home)));
   const folder = task.path(home);
   for (const path of ['/etc/httpd.conf', `${folder}/httpd.conf`, `${folder}/cgi-bin`])
     if (task.files.stat(path)) throw new NotSimulated(`${path} of httpd`);
   const colon = endpoint.lastIndexOf(':');
-  const [address, port] = [endpoint.slice(0, Math.max(0, colon)), parsePort(endpoint.slice(colon + 1))];
-  let [connections, isListening] = [0, false];
+  const address = endpoint.slice(0, Math.max(0, colon));
+  const port = parsePort(endpoint.slice(colon + 1));
+  let connections = 0;
+  let isListening = false;
   const server = options.has('f') ? task : task.fork((child) => child.sleep(isListening ? Infinity : 0));
   if (server !== task) {
     server.group = 0;

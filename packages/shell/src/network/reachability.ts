@@ -12,7 +12,8 @@ export async function nc(task: Task): Promise<number> {
   if (options.has('l')) return relay(task, await acceptOne(task, options, timeoutMs), timeoutMs);
   if (options.has('p')) throw new NotSimulated('the option -p of nc without -l');
   const [host = '', portText = ''] = options.expect(2, 2);
-  const [port, address] = [parsePort(portText), await requireHost(task, host)];
+  const port = parsePort(portText);
+  const address = await requireHost(task, host);
   const socket = await connect(task, address, port, timeoutMs);
   const peer = `${host} (${joinHostPort(address, port)})`;
   if (typeof socket === 'string') {
@@ -29,9 +30,11 @@ export async function nc(task: Task): Promise<number> {
 export async function ping(task: Task): Promise<number> {
   const options = new Options(task, 'q c= i= w= W=');
   const [host = ''] = options.expect(1, 1);
-  const [count, address] = [options.count('c', 0) || Infinity, await requireHost(task, host)];
+  const count = options.count('c', 0) || Infinity;
+  const address = await requireHost(task, host);
   await task.print(`PING ${host} (${address}): 56 data bytes\n`);
-  let [sent, received] = [0, 0];
+  let sent = 0;
+  let received = 0;
   const sendAll = async (signal: AbortSignal) => {
     while (sent < count) {
       if (sent > 0) await task.withTimeout(options.durationMs('i') ?? 1000, untilAborted, signal);

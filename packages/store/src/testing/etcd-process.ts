@@ -30,7 +30,8 @@ export class EtcdProcess implements AsyncDisposable {
   /** `more` are additional flags. With `scheme` https they must include the TLS flags. */
   static async start(program: string, more: string[] = [], scheme: 'http' | 'https' = 'http'): Promise<EtcdProcess> {
     const folder = mkdtempSync(join(tmpdir(), 'wherry-etcd-'));
-    const [client, peer] = [await freePort(), await freePort()];
+    const client = await freePort();
+    const peer = await freePort();
     const url = `${scheme}://127.0.0.1:${client}`;
     const etcd = new EtcdProcess(program, folder, url, [
       `--data-dir=${join(folder, 'data')}`,

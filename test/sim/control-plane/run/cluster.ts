@@ -97,7 +97,8 @@ export class Cluster {
 
   async #supervise(daemon: Daemon): Promise<void> {
     const name = `${daemon}-${++this.#started[daemon]}`;
-    const [link, stopping] = [new Link(name, this.#options), new AbortController()];
+    const link = new Link(name, this.#options);
+    const stopping = new AbortController();
     const stop = (): void => stopping.abort();
     const kill = (): void => {
       link.cut(Infinity);

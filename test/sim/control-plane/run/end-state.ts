@@ -65,7 +65,8 @@ export function checkEndState(history: History): Violation | undefined {
     if (owner !== undefined) return violation('no owner is missing', `has lost ${owner.kind} ${owner.name}`);
     if (home && !history.get(api.namespaces, home)) return violation('no owner is missing', 'has lost its namespace');
     for (const [name, [actual = 0, right]] of Object.entries(recounts.get(object.kind!)?.(object, history) ?? {})) {
-      const [is, should] = [JSON.stringify(actual), JSON.stringify(right)];
+      const is = JSON.stringify(actual);
+      const should = JSON.stringify(right);
       if (is !== should)
         return violation(`each ${object.kind} agrees with a recount`, `${name}: ${is} instead of ${should}`);
     }

@@ -20,7 +20,8 @@ export function faultSteps(random: Random, resources: readonly Resource[], resta
   const isScheduled = ['Pod', 'Node', 'PersistentVolume', 'PersistentVolumeClaim'].includes(resource.kind);
   const daemon = isScheduled && random.chance(0.35) ? 'scheduler' : 'controllers';
   const client = resource.kind === 'Pod' && random.chance(0.1) ? 'nodes' : daemon;
-  const [seconds, skip] = [random.pick([2, 10, 20, 20, 70]), random.pick([0, 0, 1, 2, 4])];
+  const seconds = random.pick([2, 10, 20, 20, 70]);
+  const skip = random.pick([0, 0, 1, 2, 4]);
   const inject = (fault: faults.Fault, times?: number): Step => ({
     text: `${fault.name} for ${client} on ${resource.kind}, ${times ? `${times} times after ${skip}` : `for ${seconds} s`}`,
     async run(cluster, history) {

@@ -105,7 +105,8 @@ export class History {
   /** Returns the last writes of some objects, their owners and their dependents, or all lines that match a pattern. */
   describe(about: readonly KubeObject[], pattern: string | undefined): string[] {
     const names = new Set(about.map(nameOf));
-    const [uids, owners] = [about.map(({ metadata }) => metadata.uid), about.map(ownerUid)];
+    const uids = about.map(({ metadata }) => metadata.uid);
+    const owners = about.map(ownerUid);
     const isShown = ({ object }: Write): boolean =>
       about.length === 0 ||
       names.has(nameOf(object)) ||
@@ -155,6 +156,7 @@ export function changesOf(old: unknown, value: unknown, name = ''): string[] {
     Array.isArray(one)
       ? Object.fromEntries(one.map(({ type, status, reason = '' }) => [type, `${status} ${reason}`.trim()]))
       : { ...(one as object) };
-  const [before, after] = [fieldsOf(old), fieldsOf(value)];
+  const before = fieldsOf(old);
+  const after = fieldsOf(value);
   return Object.keys({ ...before, ...after }).flatMap((field) => changesOf(before[field], after[field], field));
 }

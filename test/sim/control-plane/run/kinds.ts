@@ -145,7 +145,8 @@ function deployment(random: Random, name: string): object {
 }
 
 function statefulSet(random: Random, name: string): object {
-  const [whenDeleted, whenScaled] = [random.pick(['Retain', 'Delete']), random.pick(['Retain', 'Delete'])];
+  const whenDeleted = random.pick(['Retain', 'Delete']);
+  const whenScaled = random.pick(['Retain', 'Delete']);
   const storage = {
     persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled },
     volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimSpec('local') }],

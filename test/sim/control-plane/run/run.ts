@@ -79,7 +79,9 @@ export class Run {
   }
 
   outcome(): Outcome {
-    const [violation, history, virtualMs] = [this.#violation, this.#history, performance.now()];
+    const violation = this.#violation;
+    const history = this.#history;
+    const virtualMs = performance.now();
     return {
       seed: this.#options.seed,
       kinds: this.#options.kinds,

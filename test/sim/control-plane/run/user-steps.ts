@@ -93,7 +93,8 @@ export function namespaceStep(): Step {
 
 /** Takes a node out of service for a time. `busy` has the nodes that another step has stopped or removed. */
 export function nodeStep(random: Random, busy: Set<string>): Step {
-  const [name, seconds] = [random.pick(nodeNames), random.pick([1, 20, 70, 90])];
+  const name = random.pick(nodeNames);
+  const seconds = random.pick([1, 20, 70, 90]);
   const action = random.pick(['stop', 'stop', 'remove', 'cordon', 'taint', 'relabel'] as const);
   const patches = (isOut: boolean) => ({
     cordon: { spec: { unschedulable: isOut } },

@@ -161,7 +161,8 @@ function problemOf({ header, claims }: UnverifiedJwt, issuer: JwtIssuer, now: nu
     const quoted = audiences.map((one) => JSON.stringify(one)).join(' ');
     return `expected audience ${audiences.length === 1 ? quoted : `in [${quoted}]`} got ${JSON.stringify(audience ?? [])}`;
   }
-  const [expires, begins] = [getOwn(claims as JsonMap, 'exp'), getOwn(claims as JsonMap, 'nbf')];
+  const expires = getOwn(claims as JsonMap, 'exp');
+  const begins = getOwn(claims as JsonMap, 'nbf');
   if (typeof expires !== 'number' || expires * 1_000 <= now) return 'token is expired';
   if (typeof begins === 'number' && begins * 1_000 > now + 5 * 60_000)
     return 'current time before the nbf (not before) time';

@@ -153,7 +153,9 @@ function timeError(claims: JsonMap, now: number): string | undefined {
     const seconds = getOwn(claims, key);
     return typeof seconds === 'number' ? seconds * 1_000 : undefined;
   };
-  const [expires, begins, issued] = [at('exp'), at('nbf'), at('iat')];
+  const expires = at('exp');
+  const begins = at('nbf');
+  const issued = at('iat');
   if (begins !== undefined && now + leewayMs < begins) return 'service account token is not valid yet';
   // The apiserver issues only tokens with an expiry.
   if (expires === undefined || now - leewayMs > expires) return 'service account token has expired';
@@ -192,7 +194,8 @@ function userOf(claims: JsonMap, about: JsonMap, namespace: string, name: string
   if (id !== '') extra[credentialIdKey] = [`JTI=${id}`];
   for (const kind of ['node', 'pod']) {
     const reference = mapOf(about, kind);
-    const [named, uid] = [textOf(reference, 'name'), textOf(reference, 'uid')];
+    const named = textOf(reference, 'name');
+    const uid = textOf(reference, 'uid');
     if (named !== '') extra[`${extraPrefix}${kind}-name`] = [named];
     if (uid !== '') extra[`${extraPrefix}${kind}-uid`] = [uid];
   }

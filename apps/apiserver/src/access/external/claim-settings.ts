@@ -83,7 +83,8 @@ function readExtra(
   errors: FieldError[],
 ): (readonly [string, ConfiguredExpression])[] {
   return mappings.flatMap(({ key, valueExpression }, index) => {
-    const [keyField, field] = [`${path}[${index}].key`, `${path}[${index}].valueExpression`];
+    const keyField = `${path}[${index}].key`;
+    const field = `${path}[${index}].valueExpression`;
     errors.push(...(key === '' ? [fieldRequired(keyField)] : validateDomainPrefixedPath(key, keyField)));
     if (key !== key.toLowerCase()) errors.push(fieldInvalid(keyField, key, 'must be lowercase'));
     if (/^([^/]*\.)?(k8s|kubernetes)\.io\//.test(key))

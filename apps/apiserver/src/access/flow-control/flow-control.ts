@@ -173,7 +173,8 @@ export class FlowControl {
 export function cachedFlowControlConfiguration(registry: Registry): FlowControlConfiguration {
   const cacheOf = ({ group, version, plural }: Pick<Resource, 'group' | 'version' | 'plural'>) =>
     findServed(registry, group, version, plural)!.cache;
-  const [schemas, levels] = [cacheOf(flowSchemas), cacheOf(priorityLevelConfigurations)];
+  const schemas = cacheOf(flowSchemas);
+  const levels = cacheOf(priorityLevelConfigurations);
   return {
     lastChange: () => Math.max(schemas.lastChange, levels.lastChange),
     schemas: () => schemas.list().map((entry) => entry.object as FlowSchema),

@@ -19,7 +19,8 @@ export const certificateSigning: AdmissionPlugin = {
   concerns: ['certificates.k8s.io/certificatesigningrequests'],
   async validate(request, registry) {
     if (!isSigningRequest(request) || request.operation !== 'UPDATE' || request.subresource !== 'status') return;
-    const [before, after] = [statusOf(request.old), statusOf(request.object)];
+    const before = statusOf(request.old);
+    const after = statusOf(request.object);
     const same = (before.certificate ?? '') === (after.certificate ?? '');
     if (same && deepEqual(before.conditions ?? [], after.conditions ?? [])) return;
     await checkSigner(request, registry, 'sign');

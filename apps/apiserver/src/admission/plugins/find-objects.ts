@@ -37,7 +37,8 @@ export async function findClusterObject<T extends KubeObject>(
  */
 export function newestObject<T extends KubeObject>(objects: readonly T[]): T | undefined {
   return objects.toSorted((a, b) => {
-    const [older, younger] = [a.metadata.creationTimestamp ?? '', b.metadata.creationTimestamp ?? ''];
+    const older = a.metadata.creationTimestamp ?? '';
+    const younger = b.metadata.creationTimestamp ?? '';
     return younger.localeCompare(older) || a.metadata.name.localeCompare(b.metadata.name);
   })[0];
 }

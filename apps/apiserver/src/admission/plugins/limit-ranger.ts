@@ -199,7 +199,8 @@ function maximumRequest(type: string, name: string, bound: string, request: Amou
 
 function ratio(type: string, name: string, bound: string, request: Amount, limit: Amount): string | undefined {
   const rule = `${name} max limit to request ratio per ${type} is ${bound}`;
-  const [asked, most] = [quantityMilliValue(request ?? '0'), quantityMilliValue(limit ?? '0')];
+  const asked = quantityMilliValue(request ?? '0');
+  const most = quantityMilliValue(limit ?? '0');
   if (asked === 0) return `${rule}, but no request is specified or request is 0`;
   if (most === 0) return `${rule}, but no limit is specified or limit is 0`;
   const provided = most / asked;

@@ -12,7 +12,8 @@ import { listCachedObjects } from './find-objects.ts';
 export function bootstrapTokenRefusal(request: AdmissionRequest, registry: Registry): string | undefined {
   const { user, served, operation, object, old } = request;
   if (served.resource !== nodes || operation !== 'UPDATE' || !user.groups.some(isBootstrapGroup)) return undefined;
-  const [node, before] = [object as Node, old as Node];
+  const node = object as Node;
+  const before = old as Node;
   const onlyJoins = isWireguardMember(node) && deepEqual(withoutMembership(node), withoutMembership(before));
   if (onlyJoins || !hasWireguard(registry)) return undefined;
   return `a bootstrap token can only set the label ${wireguard.memberLabel}`;

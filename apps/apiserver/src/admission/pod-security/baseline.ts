@@ -124,7 +124,8 @@ const seLinux: PodSecurityCheck = {
       ...(minor >= 31 ? ['container_engine_t'] : []),
     ]);
     const badTypes: string[] = [];
-    let [user, role] = [false, false];
+    let user = false;
+    let role = false;
     const fails = (
       options: { type?: string | undefined; user?: string | undefined; role?: string | undefined } | undefined,
     ): boolean => {

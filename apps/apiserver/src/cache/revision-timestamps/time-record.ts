@@ -5,7 +5,8 @@ import type { WriteMoment } from './timeline.ts';
  * are differences to the previous moment.
  */
 export function encodeWriteMoments(moments: readonly WriteMoment[]): Buffer {
-  let [timeMs, revision] = [0, 0];
+  let timeMs = 0;
+  let revision = 0;
   const rows = moments.map((moment) => {
     const row = [moment.timeMs - timeMs, moment.revision - revision, moment.supersededBytes];
     ({ timeMs, revision } = moment);
@@ -20,7 +21,8 @@ export function encodeWriteMoments(moments: readonly WriteMoment[]): Buffer {
  */
 export function decodeWriteMoments(value: Uint8Array): WriteMoment[] {
   const rows: unknown = JSON.parse(Buffer.from(value).toString());
-  let [timeMs, revision] = [0, 0];
+  let timeMs = 0;
+  let revision = 0;
   return (Array.isArray(rows) ? rows : [undefined]).map((row: unknown) => {
     if (!Array.isArray(row) || row.length < 3 || !row.every(Number.isSafeInteger))
       throw new Error('the record of write times has an unknown format');

@@ -73,7 +73,8 @@ export function checkConvertedObject(
 }
 
 function checkSame(what: string, before: unknown, after: unknown): void {
-  const [expected, got] = [textOf(before), textOf(after)];
+  const expected = textOf(before);
+  const got = textOf(after);
   if (expected !== got) throw new Error(`must have the same ${what}: ${expected} != ${got}`);
 }
 

@@ -37,14 +37,16 @@ export const certificateSigningRequestStrategy: Strategy = {
    * Restores the conditions Approved and Denied, because signers send them back with the status but cannot change them.
    */
   prepareForStatusUpdate(object, old, now) {
-    const [next, before] = [object as Request, old as Request];
+    const next = object as Request;
+    const before = old as Request;
     for (const type of ['Approved', 'Denied']) keepConditions(next, before, type);
     fillTimes(next, before, now);
   },
   subresources: {
     approval: {
       prepare(object, old, now) {
-        const [next, before] = [object as Request, old as Request];
+        const next = object as Request;
+        const before = old as Request;
         fillTimes(next, before, now);
         next.spec = before.spec;
         next.status = { ...before.status, conditions: next.status?.conditions };

@@ -49,7 +49,8 @@ const volumes: Strategy = {
     (object as PersistentVolume).status = { phase: 'Pending', lastPhaseTransitionTime: formatMetaTime(now) };
   },
   prepareForStatusUpdate(object, old, now) {
-    const [volume, before] = [object as PersistentVolume, old as PersistentVolume];
+    const volume = object as PersistentVolume;
+    const before = old as PersistentVolume;
     if (volume.status === undefined || volume.status.phase === before.status?.phase) return;
     const last = before.status?.lastPhaseTransitionTime;
     const sent = volume.status.lastPhaseTransitionTime;

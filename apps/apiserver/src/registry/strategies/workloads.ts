@@ -32,7 +32,8 @@ const daemonSets: Strategy = {
     setTemplateGeneration(set, Math.max(1, templateGenerationOf(set)));
   },
   prepareForUpdate(object, old) {
-    const [set, before] = [object as DaemonSet, old as DaemonSet];
+    const set = object as DaemonSet;
+    const before = old as DaemonSet;
     const changed = !deepEqual(set.spec.template, before.spec.template);
     setTemplateGeneration(set, templateGenerationOf(before) + (changed ? 1 : 0));
   },

@@ -107,7 +107,8 @@ export class Session {
   /** Deletes the stored object, and waits until its name is free. */
   async close(): Promise<void> {
     if (this.#stored === undefined) return;
-    const [path, contentType] = [this.#path, 'application/merge-patch+json'];
+    const path = this.#path;
+    const contentType = 'application/merge-patch+json';
     const isNamespace = this.#scenario.type === 'v1 Namespace';
     try {
       for (;;) {

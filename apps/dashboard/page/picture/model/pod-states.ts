@@ -29,7 +29,8 @@ export function podChange(message: TraceRequest | TraceEvent, at: number): PodCh
   if (kind !== 'Pod' || uid === undefined || resourceVersion === undefined || name === undefined) return undefined;
   const revision = Number(resourceVersion);
   if (message.type === 'EVENT' && message.event === 'DELETED') return { uid, revision, pod: undefined, at };
-  const [isReady, isEnding] = [message.ready === true, message.deleting === true];
+  const isReady = message.ready === true;
+  const isEnding = message.deleting === true;
   return { uid, revision, at, pod: { uid, namespace, name, node, phase, isReady, revision, isEnding } };
 }
 

@@ -150,7 +150,8 @@ export class Timeline {
 
   /** Returns the number of messages that departed up to a certain time. */
   #position(time: number): number {
-    let [low, high] = [0, this.#flights.length];
+    let low = 0;
+    let high = this.#flights.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#flights[middle]!.departAt <= time) low = middle + 1;

@@ -112,7 +112,8 @@ function placeNodes(width: number, top: number, { nodes: all }: Inhabitants, { n
     const row = Math.floor(index / columns);
     const inRow = Math.min(columns, all.length - row * columns);
     const start = (width - inRow * (nodeWidth + space) + space) / 2;
-    const [x, y] = [start + (index % columns) * (nodeWidth + space), top + row * (node.height + 30)];
+    const x = start + (index % columns) * (nodeWidth + space);
+    const y = top + row * (node.height + 30);
     nodes.set(name, { x, y, width: nodeWidth, height: node.height });
     const inner = { x: x + 8, y: y + part.top, width: nodeWidth - 16, height: part.height };
     const half = (inner.width - 6) / 2;

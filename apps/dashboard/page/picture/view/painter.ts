@@ -155,7 +155,8 @@ export class Painter {
 function clear(context: CanvasRenderingContext2D, { width, height }: Layout): void {
   const density = window.devicePixelRatio || 1;
   const { canvas } = context;
-  const [pixelWidth, pixelHeight] = [Math.round(width * density), Math.round(height * density)];
+  const pixelWidth = Math.round(width * density);
+  const pixelHeight = Math.round(height * density);
   if (canvas.width !== pixelWidth || canvas.height !== pixelHeight) {
     canvas.width = pixelWidth;
     canvas.height = pixelHeight;

@@ -43,7 +43,8 @@ export function PodTiles({ pods, room, onSelect }: Props): VNode {
 }
 
 function fits(texts: readonly string[], { width, rows }: Props['room']): boolean {
-  let [row, used] = [1, 0];
+  let row = 1;
+  let used = 0;
   for (const { length } of texts) {
     const needed = length * characterWidth + tilePadding;
     if (needed > width) return false;

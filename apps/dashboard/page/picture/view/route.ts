@@ -17,7 +17,8 @@ export function routeBetween(
   component: string,
   apiserver: string,
 ): Route | undefined {
-  const [from, hub] = [places.get(component), places.get(apiserver)];
+  const from = places.get(component);
+  const hub = places.get(apiserver);
   if (from === undefined || hub === undefined) return undefined;
   // The daemons of a node are inside its card, and messages end at the edge of the card.
   const card = [...nodes.values()].find((each) => contains(each, from));
@@ -67,7 +68,10 @@ function contains(outer: Rect, inner: Rect): boolean {
 export function pointOn(route: Route, share: number, lane = 0): Point {
   const [a, b, c, d] = route;
   const rest = 1 - share;
-  const [wa, wb, wc, wd] = [rest ** 3, 3 * rest * rest * share, 3 * rest * share * share, share ** 3];
+  const wa = rest ** 3;
+  const wb = 3 * rest * rest * share;
+  const wc = 3 * rest * share * share;
+  const wd = share ** 3;
   const x = wa * a.x + wb * b.x + wc * c.x + wd * d.x;
   const y = wa * a.y + wb * b.y + wc * c.y + wd * d.y;
   if (lane === 0) return { x, y };

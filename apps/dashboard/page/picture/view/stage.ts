@@ -96,7 +96,8 @@ function usePainter({ model, layout, canvases, probe, showsBackground, focus }: 
   const isStill = useMedia('(prefers-reduced-motion: reduce)');
   const state = useRef<{ painter?: Painter; colours?: Colours; readAt: number; last: string }>({ readAt: 0, last: '' });
   useFrames(() => {
-    const [behind, above] = [canvases[0].current, canvases[1].current];
+    const behind = canvases[0].current;
+    const above = canvases[1].current;
     if (behind === null || above === null || probe.current === null) return;
     const { current } = state;
     current.painter ??= new Painter(behind, above);

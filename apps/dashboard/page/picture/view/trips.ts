@@ -37,7 +37,8 @@ function findPod(pod: TraceConnection['to'], stage: HTMLElement): Point | undefi
   const tile =
     stage.querySelector(`[data-pod="${CSS.escape(`${pod.namespace}/${pod.name}`)}"]`) ??
     stage.querySelector(`[data-node="${CSS.escape(pod.node)}"] .picture-pods`);
-  const [box, origin] = [tile?.getBoundingClientRect(), stage.getBoundingClientRect()];
+  const box = tile?.getBoundingClientRect();
+  const origin = stage.getBoundingClientRect();
   const zoom = origin.width / stage.clientWidth;
   return box && { x: (box.x + box.width / 2 - origin.x) / zoom, y: (box.bottom - origin.y) / zoom };
 }

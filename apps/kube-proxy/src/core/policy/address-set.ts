@@ -54,7 +54,8 @@ export function difference(set: AddressSet, taken: AddressSet): AddressSet {
 export function intersection(a: AddressSet, b: AddressSet): AddressSet {
   const both: Range[] = [];
   for (let [i, j] = [0, 0]; i < a.length && j < b.length; ) {
-    const [left, right] = [a[i] as Range, b[j] as Range];
+    const left = a[i] as Range;
+    const right = b[j] as Range;
     const first = left.first > right.first ? left.first : right.first;
     const last = left.last < right.last ? left.last : right.last;
     if (first <= last) both.push({ first, last });
@@ -69,7 +70,8 @@ export function toCidrs(set: AddressSet, family: IpFamily): string[] {
   const cidrs: string[] = [];
   for (const { first, last } of set) {
     for (let at = first; at <= last; ) {
-      let [size, prefix] = [1n, bitsOf({ family })];
+      let size = 1n;
+      let prefix = bitsOf({ family });
       while ((at & size) === 0n && at + 2n * size - 1n <= last) [size, prefix] = [2n * size, prefix - 1];
       cidrs.push(`${numberToAddress(at, family)}/${prefix}`);
       at += size;

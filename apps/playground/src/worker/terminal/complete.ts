@@ -63,8 +63,11 @@ async function completeKubectl(words: readonly string[], typed: string): Promise
 
 /** Returns the words that a command prints. A failed command offers none. */
 async function ask(...args: string[]): Promise<string[]> {
-  const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()];
-  const [printed, signal] = [text(stdout), AbortSignal.timeout(10_000)];
+  const stdin = new PassThrough();
+  const stdout = new PassThrough();
+  const stderr = new PassThrough();
+  const printed = text(stdout);
+  const signal = AbortSignal.timeout(10_000);
   const io = { stdin, stdout, stderr, signal, env: {}, cwd: '/', program: 'kubectl', now: () => new Date() };
   await runProgram(args, apiCommands, io);
   stdout.end();

@@ -7,7 +7,8 @@ import { apiCommands } from '@wherry/wherry/api-commands';
 /** Returns Wherry's command line as a program of the shell. */
 export function createKubectl(size: { columns: number; rows: number }, now: () => Date): Program {
   return async (process) => {
-    const [input, interrupted] = [process.file(0), new AbortController()];
+    const input = process.file(0);
+    const interrupted = new AbortController();
     const stop = (): void => interrupted.abort();
     const stdin = new Readable({
       read() {

@@ -29,7 +29,8 @@ const network: Network = {
   listen: () => undefined,
   connect(address, port) {
     if (!isLocal(address)) return 'outside';
-    const [server, ends] = [findServer(address, port), socketPair()];
+    const server = findServer(address, port);
+    const ends = socketPair();
     server?.accept(ends[1]);
     return server ? ends[0] : 'refused';
   },
@@ -88,7 +89,8 @@ export class Terminal {
   }
 
   async #run(command: string[], env: Record<string, string>, more?: Partial<SpawnOptions>): Promise<number> {
-    const [stdout, stderr] = [this.#screen, this.#screen];
+    const stdout = this.#screen;
+    const stderr = this.#screen;
     const step = this.#processor.createStep(() => undefined);
     let noted: Promise<void> | undefined;
     const process = this.#machine.spawn({

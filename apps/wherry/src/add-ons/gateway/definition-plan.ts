@@ -66,7 +66,8 @@ export function releaseOf({ metadata }: KubeObject): string {
 }
 
 function reasonToKeep(live: KubeObject, wanted: KubeObject): string | undefined {
-  const [ours, theirs] = [releaseOf(wanted), releaseOf(live)];
+  const ours = releaseOf(wanted);
+  const theirs = releaseOf(live);
   const channel = live.metadata.annotations?.[channelAnnotation];
   const subject = `${live.kind} ${live.metadata.name} is kept, because`;
   // The standard channel lacks fields of the experimental one, which stored objects would lose.

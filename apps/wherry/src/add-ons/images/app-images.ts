@@ -82,7 +82,8 @@ export async function rebuildAppImages(
   paths: ClusterPaths,
   names: readonly string[],
 ): Promise<void> {
-  const [base, programs] = [() => Promise.resolve(runtime), runInBackground(loadPrograms())];
+  const base = () => Promise.resolve(runtime);
+  const programs = runInBackground(loadPrograms());
   const apps = podPrograms.map((app) => ({ app, aliases: names.filter((name) => appOfImage(name) === app) }));
   await allOf(
     apps.filter(({ aliases }) => aliases.length > 0).map((app) => buildAppImage({ ...app, paths, base, programs })),

@@ -93,12 +93,10 @@ export function parseBootstrapTokenSecret(object: Secret): BootstrapTokenDetails
   if (object.type !== bootstrapTokenType) return undefined;
   const text = (key: string): string =>
     Buffer.from((Object.hasOwn(object.data ?? {}, key) && object.data?.[key]) || '', 'base64').toString('utf8');
-  const [id, secret, expiration, groups] = [
-    text('token-id'),
-    text('token-secret'),
-    text('expiration'),
-    text('auth-extra-groups'),
-  ];
+  const id = text('token-id');
+  const secret = text('token-secret');
+  const expiration = text('expiration');
+  const groups = text('auth-extra-groups');
   if (!bootstrapTokenPattern.test(`${id}.${secret}`) || object.metadata.name !== bootstrapTokenSecretName(id))
     return undefined;
   return {

@@ -27,7 +27,8 @@ export interface HostReport extends HostProgress {
 export const reportAnnotation = 'wherry.io/key-rotation';
 
 export function readProgress(paths: ClusterPaths, plan: Plan): HostProgress {
-  const [id, { value }] = [idOf(plan), readJsonFile<HostProgress>(progressPath(paths))];
+  const id = idOf(plan);
+  const { value } = readJsonFile<HostProgress>(progressPath(paths));
   if (value?.id === id) return value;
   // Stages can be repeated, so a lost file does no harm. A host that has joined after them has nothing to do.
   const isNew = readFileIfExists(join(paths.pki, 'ca.crt')) === newAuthorityOf(plan);

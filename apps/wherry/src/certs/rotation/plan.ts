@@ -30,7 +30,8 @@ export interface Plan {
 }
 
 const namespace = 'kube-system';
-const [planKey, signatureKey] = ['KeyRotation', 'KeyRotationSignature'];
+const planKey = 'KeyRotation';
+const signatureKey = 'KeyRotationSignature';
 
 export function newAuthorityOf({ publicFiles }: Plan): string {
   return publicFiles['ca.crt']!;
@@ -64,7 +65,8 @@ export function isVouchedFor(plan: Plan, caPem: string): boolean {
 export async function writePlan(client: RestClient, plan: Plan, key: string, expected?: Plan): Promise<void> {
   const text = JSON.stringify(plan);
   const data = { [planKey]: text, [signatureKey]: signWith(key, text) };
-  const [found, resource] = [await findConfigMap(client), client.resource(configMaps)];
+  const found = await findConfigMap(client);
+  const resource = client.resource(configMaps);
   const stored = found?.data?.[planKey];
   if (stored === text) return;
   if (expected !== undefined && stored !== JSON.stringify(expected))

@@ -70,7 +70,8 @@ export async function listUsers(client: RestClient): Promise<UserRecord[]> {
   const { items } = await client.resource(clusterRoleBindings).list({ labelSelector: userLabel });
   const { items: namespaced } = await client.resource(roleBindings).list({ labelSelector: userLabel });
   return items.flatMap((binding) => {
-    const [group, { name, annotations }] = [groupOf(binding), binding.metadata];
+    const group = groupOf(binding);
+    const { name, annotations } = binding.metadata;
     if (group === undefined) return [];
     const own = namespaced.filter(({ metadata }) => metadata.name === group);
     return {

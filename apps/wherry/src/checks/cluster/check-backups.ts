@@ -67,7 +67,8 @@ function scheduleInFlags(paths: ClusterPaths, { name: daemon, command, startedAt
   const flag = (name: string): string | undefined =>
     command.findLast((arg) => arg.startsWith(`--${name}=`))?.slice(name.length + 3);
   const intervalMs = parseDuration(flag('backup-interval') ?? '0') ?? 0;
-  const [member, directory] = [flag('etcd-name'), flag('backup-dir')];
+  const member = flag('etcd-name');
+  const directory = flag('backup-dir');
   if (intervalMs === 0 || member === undefined || directory === undefined) return undefined;
   const dataDirectory = apiserverDataFolder(paths, { name: daemon });
   return { member, directory, dataDirectory, intervalMs, startedAt, hasKeys: false };

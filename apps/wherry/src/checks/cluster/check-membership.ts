@@ -96,7 +96,8 @@ function compare(own: Node, other: Node): Finding[] {
     const remedy = 'give one of the hosts another address, and run "wherry move" there';
     return [{ check, ok: false, fatal: true, problem: `node ${name} also has the address ${address}`, remedy }];
   }
-  const [a, b] = [own.status?.nodeInfo, other.status?.nodeInfo];
+  const a = own.status?.nodeInfo;
+  const b = other.status?.nodeInfo;
   // Nodes in containers share their machine and its kernel.
   if (!a?.machineID || a.machineID !== b?.machineID || a.bootID === b.bootID) return [];
   const problem = `node ${name} has the same /etc/machine-id, so both hosts may get the same addresses`;

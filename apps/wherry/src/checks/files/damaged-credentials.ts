@@ -36,7 +36,8 @@ export function findDamagedCredentials(paths: ClusterPaths, host: Host): Damage[
 
 /** Every kubeconfig contains the certificate of the authority, so that file can be copied back unchanged. */
 function findDamagedTrust(paths: ClusterPaths, host: Host): Damage[] {
-  const [path, keyPath] = [join(paths.pki, 'ca.crt'), join(paths.pki, 'ca.key')];
+  const path = join(paths.pki, 'ca.crt');
+  const keyPath = join(paths.pki, 'ca.key');
   const problem = certificateProblem(path);
   if (problem === undefined) return [];
   const isWorker = host.role === 'worker';
@@ -55,7 +56,8 @@ function ofPairs(paths: ClusterPaths, host: Host): Damage[] {
     if (storage.as === 'kubelet') return [];
     const name = storage.as === 'pair' ? storage.path : storage.pair;
     if (name === 'super-admin-client' && !hasSuperAdmin(paths)) return [];
-    const [cert, key] = [join(paths.pki, `${name}.crt`), join(paths.pki, `${name}.key`)];
+    const cert = join(paths.pki, `${name}.crt`);
+    const key = join(paths.pki, `${name}.key`);
     const found = summarize(keyPairProblems(cert, key));
     if (found.files.length === 0) return [];
     const signer = certificateAuthorities[authority].path;

@@ -90,7 +90,8 @@ function portsOfNode({ backend = 'vxlan' }: Firewall): string[] {
 }
 
 function containsRange(entry: string, range: string): boolean {
-  const [outer, inner] = [parseCidr(entry), parseCidr(range) ?? parseIp(range)];
+  const outer = parseCidr(entry);
+  const inner = parseCidr(range) ?? parseIp(range);
   return outer !== undefined && inner !== undefined && cidrContains(outer, inner);
 }
 
@@ -134,7 +135,8 @@ function firewalldCommands(firewall: Firewall, missing: readonly string[], needs
 
 /** A rule for some addresses of the range counts, because the owner knows which of them are hosts of the cluster. */
 function mayBeHost(source: string, hostRange = ''): boolean {
-  const [from, hosts] = [parseDestination(source), parseDestination(hostRange)];
+  const from = parseDestination(source);
+  const hosts = parseDestination(hostRange);
   return from === undefined || hosts === undefined || cidrsOverlap(from, hosts);
 }
 

@@ -87,7 +87,9 @@ async function traceObject(
   const client = await session.client();
   const resource = customResource(found) as Resource;
   const now = (): number => io.now().getTime();
-  const [family, log, problems] = [new OwnerTree(resource.kind, name), new RequestLog(), [] as string[]];
+  const family = new OwnerTree(resource.kind, name);
+  const log = new RequestLog();
+  const problems = [] as string[];
   const from = given.since === 0 ? 0 : now() - given.since;
   const printer = new StoryPrinter({ out, isJson: given.output === 'json', from, now: now() });
   if (given.watch) {

@@ -49,7 +49,8 @@ async function compareAll(
   { session, io, args, flags }: Invocation,
   past: PastSession,
 ): Promise<{ found: TypeChanges[]; errors: unknown[] }> {
-  const [allNamespaces, selector] = [flags['all-namespaces'] === true, flags['selector'] as string];
+  const allNamespaces = flags['all-namespaces'] === true;
+  const selector = flags['selector'] as string;
   if (args.length === 0) {
     const namespace = allNamespaces ? undefined : await session.namespace();
     const resources = (await serverResources(session)).filter(

@@ -33,7 +33,8 @@ export function fieldChanges(before: unknown, after: unknown): FieldChange[] {
 
 function compare(before: unknown, after: unknown, path: string): FieldChange[] {
   if (ignoredFields.has(path) || Object.is(before, after)) return [];
-  const [old, now] = [childrenOf(before), childrenOf(after)];
+  const old = childrenOf(before);
+  const now = childrenOf(after);
   const names = new Set([...Object.keys(old ?? {}), ...Object.keys(now ?? {})]);
   if (old === undefined || now === undefined || names.size === 0)
     return JSON.stringify(before) === JSON.stringify(after) ? [] : [{ path, before, after }];

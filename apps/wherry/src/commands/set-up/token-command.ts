@@ -116,7 +116,8 @@ const deleteCommand = defineCommand({
   flags: homeFlag,
   run: async (invocation) => {
     const { args, flags, out } = invocation;
-    const [idPattern, pattern] = [bootstrapTokenIdPattern.source, bootstrapTokenPattern.source];
+    const idPattern = bootstrapTokenIdPattern.source;
+    const pattern = bootstrapTokenPattern.source;
     if (args.length === 0)
       throw new UsageError(
         `missing argument; 'token delete' is missing token of form ${JSON.stringify(idPattern)} or ${JSON.stringify(pattern)}`,

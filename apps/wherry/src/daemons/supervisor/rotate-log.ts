@@ -25,7 +25,8 @@ export function rotateLog(path: string, maxBytes: number = maxLogBytes): boolean
   rmSync(`${path}.${maxOldLogs}`, { force: true });
   for (let age = maxOldLogs - 1; age >= 1; age--) moveIfExists(`${path}.${age}`, `${path}.${age + 1}`);
   copyFileSync(path, `${path}.1`);
-  const [log, copy] = [openSync(path, 'r+'), openSync(`${path}.1`, 'a')];
+  const log = openSync(path, 'r+');
+  const copy = openSync(`${path}.1`, 'a');
   try {
     // The daemon may have written more lines during the copy.
     const buffer = Buffer.alloc(1 << 16);

@@ -85,7 +85,8 @@ export function planServices(input: SupervisorPlanInput): SupervisorPlan {
     const wanted = service?.wanted === true && !stopAll ? service : undefined;
     const isWaiting = stopAll && name !== lastAlive;
     const isHanging = input.hanging?.includes(name) === true;
-    const [previous, process] = [input.history[name], processes[name]];
+    const previous = input.history[name];
+    const process = processes[name];
     const step = planService({ name, wanted, isWaiting, isHanging, previous, process, killAfterMs, now });
     if (step.history) history[name] = step.history;
     if (step.action) actions.push(step.action);

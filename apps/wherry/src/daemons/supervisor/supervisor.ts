@@ -125,7 +125,8 @@ export class Supervisor {
         this.#markTerminated(name);
     }
     this.#searchedProc = true;
-    const [stopAll, { killAfterMs }] = [this.#options.signal.aborted, this.#options];
+    const stopAll = this.#options.signal.aborted;
+    const { killAfterMs } = this.#options;
     const hanging = this.#findHanging(services, processes);
     const plan = planServices({ services, history: this.#histories, processes, hanging, stopAll, killAfterMs, now });
     for (const name of Object.keys(this.#histories)) {

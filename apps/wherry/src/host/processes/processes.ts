@@ -133,7 +133,8 @@ export function findRunningProcess(
   const all = (): number[] => readdirSync('/proc').map(Number).filter(Number.isInteger);
   const pid = recorded !== undefined && hasArg(recorded) ? recorded : all().find((one) => hasArg(one) && hasLog(one));
   if (pid === undefined) return undefined;
-  const [command, startedAt] = [commandLineOf(pid), startTimeOf(pid)];
+  const command = commandLineOf(pid);
+  const startedAt = startTimeOf(pid);
   return command !== undefined && startedAt !== undefined ? { pid, command, startedAt } : undefined;
 }
 
@@ -181,7 +182,8 @@ export function readLogTail(paths: ClusterPaths, name: string, lines = 15): stri
 export function readLastLines(paths: ClusterPaths, name: string): string[] {
   const size = statSync(logFilePath(paths, name), { throwIfNoEntry: false })?.size;
   if (size === undefined) return [];
-  const [file, tail] = [openSync(logFilePath(paths, name), 'r'), Buffer.alloc(Math.min(size, maxTailBytes))];
+  const file = openSync(logFilePath(paths, name), 'r');
+  const tail = Buffer.alloc(Math.min(size, maxTailBytes));
   try {
     const length = readSync(file, tail, { position: size - tail.length });
     return tail.toString('utf8', 0, length).trimEnd().split('\n');

@@ -68,7 +68,8 @@ function flagValue(args: readonly string[], name: string): string | undefined {
 export function isSameFolder(pid: number, actualPath: string, expectedPath: string): boolean {
   const path = resolve('/', actualPath);
   const isSame = unlessFailing(notPermitted, () => {
-    const [actualInode, expectedInode] = [inodeOf(`/proc/${pid}/root${path}`), inodeOf(expectedPath)];
+    const actualInode = inodeOf(`/proc/${pid}/root${path}`);
+    const expectedInode = inodeOf(expectedPath);
     if (actualInode !== undefined || expectedInode !== undefined) return actualInode === expectedInode;
     // The folder was deleted while the daemon was running.
     return path === expectedPath && inodeOf(`/proc/${pid}/root/`) === inodeOf('/');

@@ -99,7 +99,8 @@ function retryAdvice(paths: ClusterPaths, file: string, { claim }: Target, overw
 
 function targetProblems(target: Target, overwrite: boolean): string[] {
   if (!isClaimDirectory(target.path)) return [`${JSON.stringify(target.path)} is not the directory of a volume`];
-  const [path, name] = [realPathOf(target.path), describeVolume(target)];
+  const path = realPathOf(target.path);
+  const name = describeVolume(target);
   if (path === undefined) return [];
   if (mountPoints().some((mount) => `${mount}/`.startsWith(`${path}/`)))
     return [`a file system is mounted in ${name}; unmount it first`];

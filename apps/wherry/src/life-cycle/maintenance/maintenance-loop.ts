@@ -30,7 +30,8 @@ export async function keepHostMaintained(
   let attempts = 0;
   for (let round = 0; !signal.aborted; round++) {
     try {
-      const [host, now] = [findCompleteHost(paths), new Date()];
+      const host = findCompleteHost(paths);
+      const now = new Date();
       if (host === undefined) doneAtMs = now.getTime();
       const isDue =
         host !== undefined &&

@@ -62,7 +62,8 @@ async function applyMove(paths: ClusterPaths, host: Host): Promise<string> {
   const context = { paths, host, daemons: chooseServiceManager(paths), progress, mustRestart: () => true };
   await checkPendingRestarts(context);
   const isControlPlane = host.role === 'control-plane';
-  const [oldPlane, plane] = [hostControlPlane(old), hostControlPlane(host)];
+  const oldPlane = hostControlPlane(old);
+  const plane = hostControlPlane(host);
   if (isControlPlane) {
     await progress.step('certificates and kubeconfigs', async () => {
       await ensureControlPlaneCertificates(paths, host, new Date());

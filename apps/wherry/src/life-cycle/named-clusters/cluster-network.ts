@@ -72,7 +72,8 @@ export function linkOf(name: string): string {
 /** Nodes may connect to everything. Only this machine and its clusters may connect to nodes, and not its neighbours. */
 function wayOutRules({ name, number }: ClusterRecord): RuleSet {
   const range = formatCidr(nodeRange(number));
-  const [link, chain] = [linkOf(name), chainOf(name)];
+  const link = linkOf(name);
+  const chain = chainOf(name);
   const toChain = rule(comment(`wherry: nodes of the cluster ${name}`), jump(chain));
   const forward = [
     rule(inInterface(link), accept()),

@@ -30,7 +30,8 @@ export async function downNamed({ name, keepData, deleteVolumes }: DownRequest):
   requireRootOnLinux('down');
   failOnProblems(nameProblems(name));
   using _lock = await lockCluster(name);
-  const [folder, runFolder] = [clusterFolder(name), join(namedClustersRunFolder, name)];
+  const folder = clusterFolder(name);
+  const runFolder = join(namedClustersRunFolder, name);
   if (!existsSync(folder) && !existsSync(runFolder)) throw unknownCluster(name);
   const nodes = findNodes(name, [folder, runFolder]);
   const progress = new Progress();

@@ -127,7 +127,8 @@ function claimOf(path: string, { recorded }: CleanupOptions): string | undefined
 
 /** Describes the remaining files, and how to delete them. The result is empty if nothing remains. */
 export function formatLeftovers({ volumes, others }: Leftovers, command: string): string {
-  const [mounted, kept] = [volumes.filter(({ isMounted }) => isMounted), volumes.filter(({ isMounted }) => !isMounted)];
+  const mounted = volumes.filter(({ isMounted }) => isMounted);
+  const kept = volumes.filter(({ isMounted }) => !isMounted);
   // A folder that only contains scheduled backups is reported as a whole.
   const isBackupFolder = (path: string): boolean => basename(path) === 'backups';
   const lineOf = ({ path, claim }: Leftovers['volumes'][number]): string =>

@@ -77,7 +77,8 @@ export async function requireKeysOfBackup(paths: ClusterPaths, host: Settings, f
     throw new CliError(
       `${file} is a backup of another cluster: its authority is not ${caPath}. This also applies to backups from before "wherry certs rotate". Restore it on an empty host, without --in-place`,
     );
-  const [before, now] = [plan && encryptionFileOf(plan.settings), encryptionFileOf(host)];
+  const before = plan && encryptionFileOf(plan.settings);
+  const now = encryptionFileOf(host);
   if (plan === undefined || before === undefined) return;
   const present = secretsIn(now === undefined ? undefined : readFileSync(now));
   if (secretsIn(plan.files.get(before)).some((secret) => !present.includes(secret)))

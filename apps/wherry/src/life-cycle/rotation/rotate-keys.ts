@@ -120,7 +120,8 @@ async function endOldTokens(client: RestClient, paths: ClusterPaths, plan: Plan)
 }
 
 async function finishWithBackup(paths: ClusterPaths, host: Host, message: string): Promise<string> {
-  const [now, progress] = [new Date(), new Progress()];
+  const now = new Date();
+  const progress = new Progress();
   const folder = await openBackupDirectory(paths, host).catch((error: Error) => {
     throw new CliError(
       `the keys are replaced, but ${error.message}\nThen run this command again, which only makes the backup.`,

@@ -50,7 +50,8 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
   ]);
   if (!isSameSettings(current.hostBackup, wanted.hostBackup)) await checkHostBackup(target, wanted);
   await checkProxyChange(target.host.cluster, wanted.cluster);
-  const [before, after] = [target.daemons(target.host), target.daemons(wanted)];
+  const before = target.daemons(target.host);
+  const after = target.daemons(wanted);
   const changed = changedDaemons(before, after);
   if (changed.some(({ app }) => app === 'apiserver')) requireStore(target.paths);
   failOnProblems(pathProblems(changed, extraArgsOf(wanted, target.paths)));

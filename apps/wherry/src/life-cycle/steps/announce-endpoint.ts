@@ -10,7 +10,8 @@ import type { ClusterPaths } from '../../host/paths.ts';
 /** Creates the namespace of the Lease that decides which control plane has the address of the API. */
 export async function allowAnnouncing(admin: RestClient): Promise<void> {
   const apply = createApplier(admin);
-  const [namespace, name] = [loadBalancer.apiLeaseNamespace, 'wherry:address-announcer'];
+  const namespace = loadBalancer.apiLeaseNamespace;
+  const name = 'wherry:address-announcer';
   const verbs = ['list', 'watch', 'create', 'update', 'delete'];
   const proxy = { apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: 'system:kube-proxy' };
   await apply(namespaces, undefined, namespace, {});

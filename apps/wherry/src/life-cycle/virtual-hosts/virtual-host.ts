@@ -83,7 +83,8 @@ export class VirtualHost {
     writeFileSync(this.etcFile('hosts'), names);
     await fabric.add(number);
     this.cgroup.create();
-    const [script, log] = [join(disk, 'boot.sh'), join(disk, 'boot.log')];
+    const script = join(disk, 'boot.sh');
+    const log = join(disk, 'boot.log');
     const machine = { sharedFolders: programFolders(), mountPoints: mountPoints(), hierarchies: listHierarchies() };
     writeFileSync(script, bootScript({ hostname, disk: realpathSync(disk), pidFile, ...machine }));
     writeFileSync(log, '');

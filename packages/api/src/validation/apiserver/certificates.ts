@@ -145,7 +145,8 @@ export function* validateCsrUpdate(
   const conditionsOfType = (object: CertificateSigningRequest, type: string): CertificateSigningRequestCondition[] =>
     (object.status?.conditions ?? []).filter((condition) => condition.type === type);
   for (const type of permanentConditions) {
-    const [currentConditions, before] = [conditionsOfType(next, type), conditionsOfType(old, type)];
+    const currentConditions = conditionsOfType(next, type);
+    const before = conditionsOfType(old, type);
     const quoted = JSON.stringify(type);
     if (currentConditions.length < before.length) {
       yield fieldForbidden(field, `updates may not remove a condition of type ${quoted}`);
@@ -156,7 +157,8 @@ export function* validateCsrUpdate(
       yield fieldForbidden(field, `updates may not modify a condition of type ${quoted}`);
     }
   }
-  const [certificate, before] = [next.status?.certificate ?? '', old.status?.certificate ?? ''];
+  const certificate = next.status?.certificate ?? '';
+  const before = old.status?.certificate ?? '';
   if (certificate === before) return;
   const path = 'status.certificate';
   if (!allowed.certificate) yield fieldForbidden(path, 'updates may not set certificate content');

@@ -59,7 +59,8 @@ function* validateRuleResources(resources: readonly string[], field: string): Fi
       plain = text !== '*';
       continue;
     }
-    const [resource, subresource] = [text.slice(0, slashIndex), text.slice(slashIndex + 1)];
+    const resource = text.slice(0, slashIndex);
+    const subresource = text.slice(slashIndex + 1);
     if (allSubresources.has(resource)) {
       yield fieldInvalid(path, text, `if '${resource}/*' is present, must not specify ${text}`);
     }

@@ -68,7 +68,8 @@ const immutableFields = [
 
 /** Through events.k8s.io, only the series of an event can change. */
 export function* validateEventsV1EventUpdate(object: EventsV1Event, old: EventsV1Event): FieldErrors {
-  const [event, before] = [eventToCore(object), eventToCore(old)];
+  const event = eventToCore(object);
+  const before = eventToCore(old);
   yield* validateEvent(event, 'reportingController');
   if (!deepEqual(event.series, before.series)) yield* validateSeries(event);
   for (const name of immutableFields) {

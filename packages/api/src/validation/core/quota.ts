@@ -92,7 +92,8 @@ export function* validateResourceQuota({ spec, status }: ResourceQuota): FieldEr
 
 export function* validateResourceQuotaUpdate(next: ResourceQuota, old: ResourceQuota): FieldErrors {
   yield* validateResourceQuota(next);
-  const [after, before] = [new Set(next.spec.scopes), new Set(old.spec.scopes)];
+  const after = new Set(next.spec.scopes);
+  const before = new Set(old.spec.scopes);
   if (after.size !== before.size || [...after].some((scope) => !before.has(scope))) {
     yield fieldInvalid('spec.scopes', next.spec.scopes, 'field is immutable');
   }
@@ -240,7 +241,10 @@ function* validateLimitResourceNames(item: LimitRangeItem, path: string): FieldE
 function* validateLimitRelations(item: LimitRangeItem, key: string, path: string): FieldErrors {
   const amount = (list: (typeof limitLists)[number]): string | undefined =>
     Object.hasOwn(item[list] ?? {}, key) ? item[list]?.[key] : undefined;
-  const [min, max, limit, request] = [amount('min'), amount('max'), amount('default'), amount('defaultRequest')];
+  const min = amount('min');
+  const max = amount('max');
+  const limit = amount('default');
+  const request = amount('defaultRequest');
   const exceeds = (a: string | undefined, b: string | undefined): boolean =>
     a !== undefined && b !== undefined && compareQuantities(a, b) > 0;
   const limitError = (list: string, value: string | undefined, detail: string) =>

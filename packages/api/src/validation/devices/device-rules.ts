@@ -90,7 +90,8 @@ export function* validateBindingConditions(
   field: string,
 ): FieldErrors {
   const { bindingConditions: conditions = [], bindingFailureConditions: failures = [] } = device;
-  const [path, failuresPath] = [`${field}.bindingConditions`, `${field}.bindingFailureConditions`];
+  const path = `${field}.bindingConditions`;
+  const failuresPath = `${field}.bindingFailureConditions`;
   yield* validateItems(conditions, maxBindingConditions, path, validateQualifiedName, byValue);
   yield* validateItems(failures, maxBindingConditions, failuresPath, validateQualifiedName, byValue);
   const types = new Set(conditions);

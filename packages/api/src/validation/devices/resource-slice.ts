@@ -204,7 +204,8 @@ function* validateRequestPolicy(policy: CapacityRequestPolicy, capacity: string,
 function* validateValidValues(values: readonly string[], amount: string, capacity: string, field: string): FieldErrors {
   if (values.length > maxValidValues) yield fieldTooMany(field, values.length, maxValidValues);
   for (const [index, value] of values.entries()) {
-    const [path, order] = [`${field}[${index}]`, index === 0 ? 1 : compareQuantities(value, values[index - 1]!)];
+    const path = `${field}[${index}]`;
+    const order = index === 0 ? 1 : compareQuantities(value, values[index - 1]!);
     if (order === 0) yield fieldDuplicate(path, value);
     yield* invalidIf(order < 0, path, value, 'values must be sorted in ascending order');
     yield* invalidIf(
@@ -229,7 +230,9 @@ function* validateRange(
     return;
   }
   const nano = (quantity: string) => parseQuantity(quantity).nano;
-  const [min, max, total] = [nano(range.min), nano(range.max ?? capacity), nano(capacity)];
+  const min = nano(range.min);
+  const max = nano(range.max ?? capacity);
+  const total = nano(capacity);
   yield* invalidIf(min > total, `${field}.min`, range.min, `min is larger than capacity value: ${capacity}`);
   yield* invalidIf(nano(amount) < min, `${field}.min`, amount, `default is less than min: ${range.min}`);
   if (range.max !== undefined) {
@@ -238,7 +241,8 @@ function* validateRange(
     yield* invalidIf(nano(amount) > max, `${field}.max`, amount, `default is more than max: ${range.max}`);
   }
   if (range.step === undefined) return;
-  const [step, path] = [nano(range.step), `${field}.step`];
+  const step = nano(range.step);
+  const path = `${field}.step`;
   if (step <= 0n) yield fieldInvalid(path, range.step, 'must be greater than zero');
   else {
     yield* invalidIf(min + step > total, path, range.step, `one step is larger than capacity value: ${capacity}`);

@@ -47,7 +47,8 @@ export function* validateServiceCidr({ spec }: ServiceCIDR): FieldErrors {
  */
 export function* validateServiceCidrUpdate(object: ServiceCIDR, old: ServiceCIDR): FieldErrors {
   const field = 'spec.cidrs';
-  const [next, before] = [object.spec.cidrs ?? [], old.spec.cidrs ?? []];
+  const next = object.spec.cidrs ?? [];
+  const before = old.spec.cidrs ?? [];
   const immutable = 'field is immutable';
   const changed = before.findIndex((cidr, index) => cidr !== next[index]);
   if (next.length === before.length || (before.length === 1 && next.length === 2)) {

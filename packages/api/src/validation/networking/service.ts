@@ -68,7 +68,8 @@ const topologyModeAnnotation = 'service.kubernetes.io/topology-mode';
 const topologyHintsAnnotation = 'service.kubernetes.io/topology-aware-hints';
 
 function* validateServiceAnnotations(annotations: Readonly<Record<string, string>>, spec: ServiceSpec): FieldErrors {
-  const [mode, hints] = [annotations[topologyModeAnnotation], annotations[topologyHintsAnnotation]];
+  const mode = annotations[topologyModeAnnotation];
+  const hints = annotations[topologyHintsAnnotation];
   if (mode !== undefined && hints !== undefined && mode !== hints) {
     const detail = `must match annotations[${topologyHintsAnnotation}] when both are specified`;
     yield fieldInvalid(`metadata.annotations[${topologyModeAnnotation}]`, mode, detail);
@@ -191,7 +192,8 @@ function* validateClusterIps(spec: ServiceSpec): FieldErrors {
  */
 function* validateClusterIpsUpdate(next: ServiceSpec, old: ServiceSpec): FieldErrors {
   if (next.type === 'ExternalName' || old.type === 'ExternalName') return;
-  const [secondary, oldSecondary] = [next.clusterIPs?.[1], old.clusterIPs?.[1]];
+  const secondary = next.clusterIPs?.[1];
+  const oldSecondary = old.clusterIPs?.[1];
   const isReplaced = secondary !== undefined && oldSecondary !== undefined && secondary !== oldSecondary;
   // As in upstream, a malformed list gets only its own errors.
   if (isReplaced && [...validateClusterIps(next)].length === 0)

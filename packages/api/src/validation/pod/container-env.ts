@@ -98,7 +98,8 @@ export function* validateFileKeyVolumes(spec: PodSpec, field: string): FieldErro
     for (const [index, { valueFrom }] of env.entries()) {
       const name = valueFrom?.fileKeyRef?.volumeName;
       if (name === undefined) continue;
-      const [volume, path] = [volumes.get(name), `${containerPath}.env[${index}].valueFrom.fileKeyRef.volumeName`];
+      const volume = volumes.get(name);
+      const path = `${containerPath}.env[${index}].valueFrom.fileKeyRef.volumeName`;
       if (volume === undefined) yield fieldNotFound(path, name);
       else yield* invalidIf(volume.emptyDir === undefined, path, name, 'referenced volume must be of type emptyDir');
     }

@@ -18,7 +18,8 @@ export function* validateLabelKeys(spec: PodSpec, hasLabel: (key: string) => boo
       'requiredDuringSchedulingIgnoredDuringExecution',
       'preferredDuringSchedulingIgnoredDuringExecution',
     ] as const;
-    const [affinity, path] = [spec.affinity?.[type], `${field}.affinity.${type}`];
+    const affinity = spec.affinity?.[type];
+    const path = `${field}.affinity.${type}`;
     for (const [index, term] of (affinity?.[required] ?? []).entries())
       yield* validateTerm(term, hasLabel, `${path}.${required}[${index}]`);
     for (const [index, { podAffinityTerm }] of (affinity?.[preferred] ?? []).entries())

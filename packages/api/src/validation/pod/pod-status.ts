@@ -102,7 +102,8 @@ function* validateExtendedResourceClaimStatus({ spec, status }: Pod): FieldError
   yield* validateRequired(requestMappings, `${field}.requestMappings`, 'at least one request mapping is required');
   const seen = new Set<string>();
   for (const [index, { containerName, resourceName, requestName }] of requestMappings.entries()) {
-    const [container, path] = [containers.get(containerName), `${field}.requestMappings[${index}]`];
+    const container = containers.get(containerName);
+    const path = `${field}.requestMappings[${index}]`;
     if (container === undefined) {
       const detail = 'must match the name of an entry in spec.initContainers.name or spec.containers.name';
       yield fieldInvalid(`${path}.containerName`, containerName, detail);

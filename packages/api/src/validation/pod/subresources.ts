@@ -128,7 +128,8 @@ function isResizeSupportedByNode({ status }: Pod): boolean {
 }
 
 function* validateSameContainers(spec: PodSpec, old: PodSpec, list: ContainerListName): FieldErrors {
-  const [after, before] = [spec[list] ?? [], old[list] ?? []];
+  const after = spec[list] ?? [];
+  const before = old[list] ?? [];
   if (after.length !== before.length) {
     yield fieldForbidden('spec', `${list} may not be added or removed on resize`);
     return;

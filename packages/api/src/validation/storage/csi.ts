@@ -54,7 +54,8 @@ export function* validateCsiDriver({ spec }: CSIDriver): FieldErrors {
 export function* validateCsiDriverUpdate(object: CSIDriver, old: CSIDriver): FieldErrors {
   yield* validateCsiDriver(object);
   yield* validateImmutable(object.spec.attachRequired, old.spec.attachRequired, 'spec.attachedRequired');
-  const [modes, before] = [object.spec.volumeLifecycleModes, old.spec.volumeLifecycleModes];
+  const modes = object.spec.volumeLifecycleModes;
+  const before = old.spec.volumeLifecycleModes;
   yield* validateImmutable(modes, before, 'spec.volumeLifecycleModes');
 }
 

@@ -108,7 +108,8 @@ export function* validatePersistentVolumeClaimUpdate(
   old: PersistentVolumeClaim,
 ): FieldErrors {
   yield* validatePersistentVolumeClaim(next);
-  const [spec, before] = [clone(next.spec), clone(old.spec)];
+  const spec = clone(next.spec);
+  const before = clone(old.spec);
   if (!before.volumeName) before.volumeName = spec.volumeName;
   if (movesStorageClassToSpec(next, old)) spec.storageClassName = undefined;
   else {
@@ -148,7 +149,8 @@ function movesStorageClassToSpec(next: PersistentVolumeClaim, old: PersistentVol
  * current capacity.
  */
 function* validateStorageRequestUpdate(next: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldErrors {
-  const [after, before] = [next.spec.resources?.requests?.['storage'], old.spec.resources?.requests?.['storage']];
+  const after = next.spec.resources?.requests?.['storage'];
+  const before = old.spec.resources?.requests?.['storage'];
   if (after === undefined || before === undefined || compareQuantities(after, before) >= 0) return;
   if (compareQuantities(after, old.status?.capacity?.['storage'] ?? '0') > 0) return;
   yield fieldForbidden('spec.resources.requests.storage', 'field can not be less than status.capacity');

@@ -100,7 +100,8 @@ function* validateVolumeAttributesClassName({
 
 export function* validatePersistentVolumeUpdate(next: PersistentVolume, old: PersistentVolume): FieldErrors {
   yield* validatePersistentVolume(next);
-  const [after, before] = [volumeSourceOf(next.spec), volumeSourceOf(old.spec)];
+  const after = volumeSourceOf(next.spec);
+  const before = volumeSourceOf(old.spec);
   for (const name of ['controllerExpandSecretRef', 'nodeExpandSecretRef'] as const) {
     if (after.csi !== undefined && before.csi !== undefined && before.csi[name] === undefined) {
       after.csi[name] = undefined;

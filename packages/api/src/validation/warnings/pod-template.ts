@@ -218,8 +218,10 @@ function* portWarnings(
 
 /** Returns how two definitions of the same container port conflict, or undefined if they do not conflict. */
 function overlapOf(a: ContainerPort, b: ContainerPort): string | undefined {
-  const [hostPort, otherPort] = [a.hostPort ?? 0, b.hostPort ?? 0];
-  const [hostIp, otherIp] = [a.hostIP ?? '', b.hostIP ?? ''];
+  const hostPort = a.hostPort ?? 0;
+  const otherPort = b.hostPort ?? 0;
+  const hostIp = a.hostIP ?? '';
+  const otherIp = b.hostIP ?? '';
   if (hostPort === otherPort && hostIp === otherIp) return 'duplicate';
   if (hostPort === 0 || otherPort === 0) return 'overlapping';
   return hostPort === otherPort && (hostIp === '') !== (otherIp === '') ? 'dangerously ambiguous' : undefined;

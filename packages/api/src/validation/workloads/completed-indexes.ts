@@ -12,7 +12,8 @@ export function countIndexes(text: string, completions: number): number | string
  * @returns upstream's error message, or undefined
  */
 export function overlappingIndexesError(completed: string, failed: string, completions: number): string | undefined {
-  const [first, second] = [parseIndexIntervals(completed, completions), parseIndexIntervals(failed, completions)];
+  const first = parseIndexIntervals(completed, completions);
+  const second = parseIndexIntervals(failed, completions);
   // Invalid lists are reported by countIndexes().
   if (typeof first === 'string' || typeof second === 'string') return undefined;
   let i = 0;

@@ -68,7 +68,8 @@ function* validateDaemonSetUpdateStrategy(strategy: DaemonSetUpdateStrategy | un
   yield* validateIntOrPercent(maxSurge, `${path}.maxSurge`);
   yield* validateAtMost100Percent(maxUnavailable, `${path}.maxUnavailable`);
   yield* validateAtMost100Percent(maxSurge, `${path}.maxSurge`);
-  const [unavailable, surge] = [intOrPercentNumber(maxUnavailable) !== 0, intOrPercentNumber(maxSurge) !== 0];
+  const unavailable = intOrPercentNumber(maxUnavailable) !== 0;
+  const surge = intOrPercentNumber(maxSurge) !== 0;
   if (unavailable && surge) {
     yield fieldInvalid(`${path}.maxSurge`, maxSurge, 'may not be set when maxUnavailable is non-zero');
   } else if (!unavailable && !surge) {

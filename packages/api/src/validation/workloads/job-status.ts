@@ -47,8 +47,10 @@ function* validateUncountedTerminatedPods({ uncountedTerminatedPods: pods }: Job
 
 function* validateJobConditions(status: JobStatus): FieldErrors {
   const conditionError = (detail: string) => fieldInvalid('status.conditions', omittedValue, detail);
-  const [complete, failed] = [isConditionTrue(status, 'Complete'), isConditionTrue(status, 'Failed')];
-  const [target, criteria] = [isConditionTrue(status, 'FailureTarget'), isConditionTrue(status, 'SuccessCriteriaMet')];
+  const complete = isConditionTrue(status, 'Complete');
+  const failed = isConditionTrue(status, 'Failed');
+  const target = isConditionTrue(status, 'FailureTarget');
+  const criteria = isConditionTrue(status, 'SuccessCriteriaMet');
   if (complete && failed) yield conditionError('cannot set Complete=True and Failed=true conditions');
   if (complete && target) yield conditionError('cannot set Complete=True and FailureTarget=true conditions');
   if (failed && !target)
@@ -91,7 +93,8 @@ function* validateFinishedJobStatus(status: JobStatus): FieldErrors {
 
 function* validateJobIndexes({ spec }: Job, { completedIndexes = '', failedIndexes }: JobStatus): FieldErrors {
   const { completions, backoffLimitPerIndex } = spec;
-  const [completedAt, failedAt] = ['status.completedIndexes', 'status.failedIndexes'];
+  const completedAt = 'status.completedIndexes';
+  const failedAt = 'status.failedIndexes';
   if (completions !== undefined) {
     const completed = countIndexes(completedIndexes, completions);
     if (typeof completed === 'string') {

@@ -29,7 +29,9 @@ export function createApplyPatch(
 
 function mergeThreeWay(original: object, modified: object, current: object): JsonMap {
   const patch: JsonMap = {};
-  const [before, wanted, live] = [original as JsonMap, modified as JsonMap, current as JsonMap];
+  const before = original as JsonMap;
+  const wanted = modified as JsonMap;
+  const live = current as JsonMap;
   for (const key of Object.keys(before)) {
     if (!(key in wanted) && key in live) patch[key] = null;
   }
@@ -50,7 +52,9 @@ function mergeThreeWay(original: object, modified: object, current: object): Jso
 export function overwrittenFields(last: unknown, wanted: unknown, live: unknown, path = ''): string[] {
   if (live === undefined || deepEqual(live, last) || deepEqual(live, wanted)) return [];
   if (typeof live !== 'object') return [path];
-  const [before, after, now] = [fieldsOf(last), fieldsOf(wanted), fieldsOf(live)];
+  const before = fieldsOf(last);
+  const after = fieldsOf(wanted);
+  const now = fieldsOf(live);
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
     overwrittenFields(before.get(key), after.get(key), now.get(key), `${path}.${key}`),
   );

@@ -90,7 +90,8 @@ async function diffObjects(invocation: Invocation<typeof diffFlags>): Promise<vo
   const infos = chosen.kind === 'objects' ? chosen.infos : [];
   const errors: unknown[] = [];
   const applied = { uids: new Set<string>(), namespaces: new Set<string>() };
-  const [from, to] = [await mkdtemp(join(tmpdir(), 'LIVE-')), await mkdtemp(join(tmpdir(), 'MERGED-'))];
+  const from = await mkdtemp(join(tmpdir(), 'LIVE-'));
+  const to = await mkdtemp(join(tmpdir(), 'MERGED-'));
   try {
     for (const info of await filterBySelector(infos, flags.selector)) {
       try {
@@ -183,7 +184,8 @@ export function maskSecret(
 ): [Unstructured | undefined, Unstructured | undefined] {
   const kind = before ?? after;
   if (kind?.kind !== 'Secret' || kind.apiVersion !== 'v1') return [before, after];
-  const [from, to] = [dataOf(before), dataOf(after)];
+  const from = dataOf(before);
+  const to = dataOf(after);
   const masked = (own: Data, other: Data, arg: string): Data =>
     Object.fromEntries(
       Object.keys(own).map((key) => [key, key in other && own[key] !== other[key] ? `*** (${arg})` : '***']),

@@ -34,7 +34,8 @@ export function reconcileRole(existing: Role | undefined, expected: Role, remove
   const wanted = expected.rules ?? [];
   if (!existing) return { ...emptyResult, object: expected, operation: 'create', missingRules: wanted };
   const owned = existing.rules ?? [];
-  const [existingRule, expectedRule] = [existing.aggregationRule ?? undefined, expected.aggregationRule ?? undefined];
+  const existingRule = existing.aggregationRule ?? undefined;
+  const expectedRule = expected.aggregationRule ?? undefined;
   // The server computes the rules of aggregated roles, so none of them is an extra rule.
   const extraRules = existingRule && expectedRule ? [] : uncoveredRules(wanted, owned);
   const missingRules = uncoveredRules(owned, wanted);
@@ -62,7 +63,8 @@ type Aggregation = Role['aggregationRule'];
 function reconcileAggregation(existingRule: Aggregation, expectedRule: Aggregation, removeExtra: boolean): Aggregation {
   if (!expectedRule) return undefined;
   if (!existingRule) return expectedRule;
-  const [old, next] = [existingRule.clusterRoleSelectors ?? [], expectedRule.clusterRoleSelectors ?? []];
+  const old = existingRule.clusterRoleSelectors ?? [];
+  const next = expectedRule.clusterRoleSelectors ?? [];
   const difference = (from: readonly object[], to: readonly object[]): object[] =>
     to.filter((selector) => !from.some((other) => isDeepStrictEqual(other, selector)));
   const missing = difference(old, next);

@@ -46,7 +46,8 @@ wherry cp some-namespace/some-pod:/tmp/foo /tmp/bar`,
     const [from, to] = args;
     if (from === undefined || to === undefined || args.length !== 2)
       throw new CliError('source and destination are required');
-    const [source, target] = [parseFileSpec(from), parseFileSpec(to)];
+    const source = parseFileSpec(from);
+    const target = parseFileSpec(to);
     if (source.pod && target.pod) throw new CliError('one of src or dest must be a local file specification');
     if (source.path === '' || target.path === '') throw new CliError('filepath can not be empty');
     if (source.pod) await copyFromPod(invocation, source, target.path);

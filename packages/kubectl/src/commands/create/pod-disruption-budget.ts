@@ -18,7 +18,8 @@ wherry create pdb web --selector=app=web --min-available=2`,
   run: async (invocation) => {
     const { flags } = invocation;
     const name = requireName(invocation);
-    const [min, max] = [flags['min-available'], flags['max-unavailable']];
+    const min = flags['min-available'];
+    const max = flags['max-unavailable'];
     if (!flags.selector) throw new CliError('a selector must be specified');
     if (!min && !max) throw new CliError('one of min-available or max-unavailable must be specified');
     if (min && max) throw new CliError('min-available and max-unavailable cannot be both specified');

@@ -57,7 +57,8 @@ const tls = defineCommand({
     const name = requireName(invocation);
     const { cert, key } = invocation.flags;
     if (!cert || !key) throw new CliError('key and cert must be specified');
-    const [certificate, privateKey] = [await readPem(cert, invocation.io.cwd), await readPem(key, invocation.io.cwd)];
+    const certificate = await readPem(cert, invocation.io.cwd);
+    const privateKey = await readPem(key, invocation.io.cwd);
     checkKeyPair(certificate, privateKey);
     await createSecretOf(invocation, name, {
       data: { 'tls.crt': certificate.toString('base64'), 'tls.key': privateKey.toString('base64') },
@@ -106,7 +107,9 @@ const dockerRegistry = defineCommand({
   run: async (invocation) => {
     const { flags, io } = invocation;
     const name = requireName(invocation);
-    const [username, password, email] = [flags['docker-username'], flags['docker-password'], flags['docker-email']];
+    const username = flags['docker-username'];
+    const password = flags['docker-password'];
+    const email = flags['docker-email'];
     const files = flags['from-file'].map((file, _, all) =>
       all.length > 1 || file.includes('=') ? file : `.dockerconfigjson=${file}`,
     );

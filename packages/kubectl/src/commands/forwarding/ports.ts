@@ -101,7 +101,8 @@ function rejectUdp(args: readonly string[], pod: Pod, service: Service | undefin
     : pod.spec.containers.flatMap((c) => (c.ports ?? []).map((p) => ({ port: p.containerPort, protocol: p.protocol })));
   const of = (wanted: string): Set<number> =>
     new Set(ports.filter(({ protocol = 'TCP' }) => protocol === wanted).map(({ port }) => port));
-  const [udp, tcp] = [of('UDP'), of('TCP')];
+  const udp = of('UDP');
+  const tcp = of('TCP');
   for (const arg of args) {
     const remote = arg.split(':').at(-1) ?? '';
     const number = isNumber(remote)

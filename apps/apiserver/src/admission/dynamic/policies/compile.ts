@@ -93,7 +93,8 @@ async function compileBound<P extends AdmissionPolicy, B extends AdmissionPolicy
     const own = byPolicy.get(policy.metadata.name);
     if (own === undefined) continue;
     const { matchConditions, variables } = policy.spec;
-    const [conditions, named] = [compileMatchConditions(matchConditions), compileVariables(variables)];
+    const conditions = compileMatchConditions(matchConditions);
+    const named = compileVariables(variables);
     compiled.push(compile({ policy, bindings: own, conditions, variables: named }));
     if (isTimeSliceOver()) await nextTimeSlice();
   }

@@ -82,7 +82,8 @@ class PolicyEvaluation {
   }
 
   #act(binding: Binding, failure: ValidationFailure): void {
-    const [policy, name] = [this.#compiled.policy.metadata.name, binding.metadata.name];
+    const policy = this.#compiled.policy.metadata.name;
+    const name = binding.metadata.name;
     const { message, index } = failure;
     const { validationActions } = binding.spec;
     if (validationActions.includes('Deny')) this.#denials.push({ policy, binding: name, failure });

@@ -137,7 +137,8 @@ export function checkReviewResponse(
 ): void {
   const said = textOf(response['uid']);
   if (said !== uid) throw new Error(`expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(said)}`);
-  const [apiVersion, gotKind] = [textOf(review['apiVersion']), textOf(review['kind'])];
+  const apiVersion = textOf(review['apiVersion']);
+  const gotKind = textOf(review['kind']);
   if (apiVersion === `${group}/v1` && gotKind === kind) return;
   const got = `${apiVersion.includes('/') ? apiVersion : `/${apiVersion}`}, Kind=${gotKind}`;
   throw new Error(`expected webhook response of ${group}/v1, Kind=${kind}, got ${got}`);

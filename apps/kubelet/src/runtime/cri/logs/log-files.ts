@@ -8,7 +8,8 @@ import { removeIfEmpty } from '../../pod-logs.ts';
 /** Returns the rotated files of a log and then the current one, as far as they exist. The oldest is first. */
 export async function logFiles(path: string): Promise<string[]> {
   if (path === '') return [];
-  const [folder, current] = [dirname(path), basename(path)];
+  const folder = dirname(path);
+  const current = basename(path);
   const names = (await readdir(folder).catch(ignoreMissing)) ?? [];
   const rotated = names.filter((name) => name.startsWith(`${current}.`)).sort();
   return [...rotated, ...names.filter((name) => name === current)].map((name) => join(folder, name));

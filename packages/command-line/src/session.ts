@@ -2,11 +2,10 @@ import { readFile } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { parseExactJson } from '@wherry/apimachinery';
 import { parseDuration } from '@wherry/basics';
+import { kubernetesVersion } from '@wherry/build-info/kubernetes';
 import type { ClientConfig, LoadedKubeconfig, RestClient, RestRequest } from '@wherry/client';
 import { CliError, throwCollected, UnprefixedError } from './errors.ts';
 import type { Io } from './io.ts';
-
-const kubernetesVersion = 'v1.36';
 
 /** Global flags of the command line. Flags that were not given are undefined. */
 export interface ConnectionFlags {
@@ -134,8 +133,8 @@ export class Session implements AsyncDisposable {
   async checkServerVersion(): Promise<void> {
     if (!this.flags['match-server-version']) return;
     const { gitVersion } = await this.request<{ gitVersion: string }>({ method: 'GET', path: '/version' });
-    if (!gitVersion.startsWith(`${kubernetesVersion}.`))
-      throw new CliError(`server version (${gitVersion}) differs from client version (${kubernetesVersion})`);
+    if (!gitVersion.startsWith(`v${kubernetesVersion.short}.`))
+      throw new CliError(`server version (${gitVersion}) differs from client version (v${kubernetesVersion.short})`);
   }
 
   /** Throws the deferred errors, and one for the warnings with --warnings-as-errors. */

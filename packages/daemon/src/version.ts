@@ -1,4 +1,5 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
+import { kubernetesVersion } from '@wherry/build-info/kubernetes';
 
 /** Content of /version. Major and minor version are those of the upstream release with the same API. */
 export interface VersionInfo {
@@ -21,13 +22,13 @@ const architectures: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '3
 
 /** Version information without the commit, which `readVersionInfo` adds. */
 export const versionInfo: VersionInfo = {
-  major: '1',
-  minor: '36',
-  emulationMajor: '1',
-  emulationMinor: '36',
-  minCompatibilityMajor: '1',
-  minCompatibilityMinor: '35',
-  gitVersion: 'v1.36.0',
+  major: kubernetesVersion.major,
+  minor: kubernetesVersion.minor,
+  emulationMajor: kubernetesVersion.major,
+  emulationMinor: kubernetesVersion.minor,
+  minCompatibilityMajor: kubernetesVersion.major,
+  minCompatibilityMinor: kubernetesVersion.previousMinor,
+  gitVersion: kubernetesVersion.gitVersion,
   gitCommit: '',
   gitTreeState: 'clean',
   buildDate: '1970-01-01T00:00:00Z',

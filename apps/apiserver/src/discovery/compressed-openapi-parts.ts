@@ -1,11 +1,12 @@
 import type { Resource } from '@wherry/api';
 import { openApiV2, openApiV3 } from '@wherry/api/openapi';
+import { kubernetesVersion } from '@wherry/build-info/kubernetes';
 import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { compressText, type CompressedText } from './compressed-text.ts';
 import type { OpenApiPart } from './openapi-part.ts';
 import { encodeOpenApiDefinition, encodeOpenApiPath } from './openapi-protobuf.ts';
 
-export const openApiInfo = { title: 'Kubernetes', version: 'v1.36.0' };
+export const openApiInfo = { title: 'Kubernetes', version: kubernetesVersion.gitVersion };
 
 /** The format of an OpenAPI document: v3 in JSON, v2 in JSON or v2 in protobuf. */
 export type OpenApiFormat = 'v3' | 'v2' | 'v2-protobuf';

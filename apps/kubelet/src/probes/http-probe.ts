@@ -3,6 +3,7 @@ import { request as httpsRequest } from 'node:https';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import type { HTTPGetAction } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
+import { kubernetesVersion } from '@wherry/build-info/kubernetes';
 import { httpFallbackMessage, ProbeError, type ProbeOutcome } from './probe-state.ts';
 
 // An import of node:http would also load Node's WebSocket client, which needs 13 MB of memory even without probes.
@@ -39,7 +40,11 @@ export async function sendHttpProbe(
   timeoutMs: number,
 ): Promise<ProbeOutcome> {
   const origin = `${scheme.toLowerCase()}://${joinHostPort(host || pod.host, pod.port)}`;
-  const headers: Record<string, string> = { 'User-Agent': 'kube-probe/1.36', Accept: '*/*', Connection: 'close' };
+  const headers: Record<string, string> = {
+    'User-Agent': `kube-probe/${kubernetesVersion.short}`,
+    Accept: '*/*',
+    Connection: 'close',
+  };
   for (const header of httpHeaders) headers[header.name] = header.value;
   const signal = AbortSignal.timeout(timeoutMs);
   // URL for messages. It contains the default port, as in Go, although the class URL removes it.

@@ -1,5 +1,6 @@
 import type { HTTPGetAction, LifecycleHandler, Probe } from '@wherry/api';
 import { joinHostPort, waitForAbort } from '@wherry/basics';
+import { kubernetesVersion } from '@wherry/build-info/kubernetes';
 import { pause } from '@wherry/client';
 import {
   httpFallbackMessage,
@@ -127,7 +128,12 @@ async function connect(
 
 function headersOf({ httpHeaders = [] }: HTTPGetAction, address: string): [string, string][] {
   const given = Object.fromEntries(httpHeaders.map(({ name, value }) => [name, toBytes(value)]));
-  return Object.entries({ Host: address, 'User-Agent': 'kube-probe/1.36', Accept: '*/*', ...given });
+  return Object.entries({
+    Host: address,
+    'User-Agent': `kube-probe/${kubernetesVersion.short}`,
+    Accept: '*/*',
+    ...given,
+  });
 }
 
 /** A failure would keep a correct workload from running. */

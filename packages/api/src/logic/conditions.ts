@@ -1,4 +1,5 @@
 import type { Condition } from '@wherry/apimachinery';
+import type { Node } from '../types/core/node.ts';
 import type { Pod } from '../types/core/pod.ts';
 import type { PodDisruptionBudgetStatus } from '../types/policy.ts';
 
@@ -24,13 +25,29 @@ export function withCondition<C extends { type: string; status: string; lastTran
 
 export type PodPhase = 'Pending' | 'Running' | 'Succeeded' | 'Failed' | 'Unknown';
 
-export function isPodReady(pod: Pod): boolean {
-  return getCondition(pod.status?.conditions, 'Ready')?.status === 'True';
+/** An object with conditions, or the part of it that a program keeps. */
+interface WithConditions<C> {
+  readonly status?: { readonly conditions?: readonly C[] | undefined } | undefined;
+}
+
+/** Returns the condition `Ready` of a pod, a node or any other object. */
+export function readyCondition<C extends { readonly type?: string | undefined }>(
+  object: WithConditions<C> | undefined,
+): C | undefined {
+  return object?.status?.conditions?.find(({ type }) => type === 'Ready');
+}
+
+export function isPodReady(pod: Pick<Pod, 'status'> | undefined): boolean {
+  return readyCondition(pod)?.status === 'True';
+}
+
+export function isNodeReady(node: Pick<Node, 'status'> | undefined): boolean {
+  return readyCondition(node)?.status === 'True';
 }
 
 /** Whether a pod has been ready for at least minReadySeconds. */
 export function isPodAvailable(pod: Pod, minReadySeconds: number, now: Date): boolean {
-  const ready = getCondition(pod.status?.conditions, 'Ready');
+  const ready = readyCondition(pod);
   if (ready?.status !== 'True') return false;
   if (minReadySeconds === 0) return true;
   const since = ready.lastTransitionTime;

@@ -1,3 +1,4 @@
+import { kubernetesVersion } from '@wherry/build-info/kubernetes';
 import type { Resource } from '../resource.ts';
 import { openApiV2Paths } from './paths-v2.ts';
 import { openApiPaths } from './paths.ts';
@@ -8,7 +9,7 @@ export function openApiV3(group: string, version: string, resources: readonly Re
   const served = resources.filter((resource) => resource.group === group && resource.version === version);
   return {
     openapi: '3.0.0',
-    info: { title: 'Kubernetes', version: 'v1.36.0' },
+    info: { title: 'Kubernetes', version: kubernetesVersion.gitVersion },
     paths: openApiPaths(served),
     components: { schemas: componentSchemas(served) },
   };
@@ -18,7 +19,7 @@ export function openApiV3(group: string, version: string, resources: readonly Re
 export function openApiV2(resources: readonly Resource[]): object {
   return {
     swagger: '2.0',
-    info: { title: 'Kubernetes', version: 'v1.36.0' },
+    info: { title: 'Kubernetes', version: kubernetesVersion.gitVersion },
     paths: openApiV2Paths(resources),
     definitions: componentSchemas(resources, 'v2'),
   };

@@ -1,10 +1,15 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
+import { kubernetesVersion } from '@wherry/build-info/kubernetes';
 import { bool, CliError, defineCommand, string } from '@wherry/command-line';
 import { toJson } from '../../json.ts';
 import { toYaml } from '../../printing/yaml.ts';
 
 /** Kubernetes version whose kubectl these commands correspond to. */
-const clientVersion = { major: '1', minor: '36', gitVersion: 'v1.36.0' };
+const clientVersion = {
+  major: kubernetesVersion.major,
+  minor: kubernetesVersion.minor,
+  gitVersion: kubernetesVersion.gitVersion,
+};
 
 export const version = defineCommand({
   name: 'version',

@@ -9,8 +9,8 @@ import { configMaps, events, type Node, nodes, pods, type Pod, type Service, ser
 import { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { HostsProvider } from './hosts/provider.ts';
 import type { ProviderFactory } from './provider.ts';
 import { runNodeAndServiceControllers } from './run.ts';

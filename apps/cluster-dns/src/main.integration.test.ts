@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { namespace, port, query, service, describeMessage } from './testing/dns-fixture.ts';
-import { freePort } from '../../../test/harness/free-port.ts';
+import { freePort } from '@wherry/harness/free-port';
 
 /** Static snapshot for the daemon, which runs as a separate process. */
 const folder = mkdtempSync(join(tmpdir(), 'cluster-dns-'));

@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { damageCases, damages, readTree } from '../../../test/harness/file-damage.ts';
+import { damageCases, damages, readTree } from '@wherry/harness/file-damage';
 import { issueCredentials } from './issue-credentials.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wherry-compose-files-'));

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { hasEnded } from '@wherry/wherry/for-compose';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { hangs, startHangingDaemon, type HangingDaemon } from '../../../test/harness/hanging-daemon.ts';
+import { hangs, startHangingDaemon, type HangingDaemon } from '@wherry/harness/hanging-daemon';
 
 const inRepository = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 

@@ -1,6 +1,6 @@
 import { clusterRoles, type PolicyRule } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { eventually } from '../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { clusterRoleAggregationController } from './clusterrole-aggregation/controller.ts';
 import { startTestCluster, type TestCluster } from './testing/cluster.ts';
 

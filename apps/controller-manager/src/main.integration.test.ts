@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { configMaps, deployments, events, leases, pods, replicaSets, type Deployment } from '@wherry/api';
-import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { listItems } from './testing/cluster.ts';
-import { freePort } from '../../../test/harness/free-port.ts';
+import { freePort } from '@wherry/harness/free-port';
 
 let api: TestApiserver;
 let dir: string;

@@ -2,7 +2,7 @@ import { replicaSets, pods } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { replicaSetController } from './replica-set/controller.ts';
 import { openControllers } from './start.ts';
 import { startTestCluster } from './testing/cluster.ts';

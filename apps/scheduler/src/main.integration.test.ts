@@ -21,9 +21,9 @@ import {
   type TokenRequest,
 } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
-import { freePort } from '../../../test/harness/free-port.ts';
-import { eventually } from '../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { freePort } from '@wherry/harness/free-port';
+import { eventually } from '@wherry/harness/wait';
 
 let cluster: TestApiserver;
 let directory: string;

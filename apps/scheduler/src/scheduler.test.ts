@@ -1,6 +1,6 @@
 import type { Node, Pod } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { startScheduler } from './testing/scheduler-fixture.ts';
 
 test('a pod that loses its node when revisions go back is scheduled again', async () => {

@@ -1,6 +1,6 @@
 import { endpointSlices, nodes, pods, services } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { startCluster } from './index.ts';
 
 const inDefault = { namespace: 'default' };

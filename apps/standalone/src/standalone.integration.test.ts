@@ -21,7 +21,7 @@ import {
   type PodSpec,
 } from '@wherry/api';
 import { loadKubeconfig, RestClient } from '@wherry/client';
-import { eventually } from '../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { behaviourAnnotation, startCluster, type Cluster, type ClusterOptions } from './index.ts';
 
 const namespace = 'default';

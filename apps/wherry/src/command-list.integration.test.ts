@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineCommand } from '@wherry/command-line';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { writeKubeconfig } from '../../../test/harness/control-plane/write-kubeconfig.ts';
+import { writeKubeconfig } from '@wherry/harness/control-plane/write-kubeconfig';
 import { clusterCommands } from './command-list.ts';
 import { defaultKubeconfig } from './host/kubeconfigs/default-kubeconfig.ts';
 import { clusterPaths } from './host/paths.ts';

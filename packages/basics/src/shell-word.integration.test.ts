@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { hostileTexts, paste, shells } from '../../../test/harness/shells.ts';
+import { hostileTexts, paste, shells } from '@wherry/harness/shells';
 import { shellWord } from './shell-word.ts';
 
 const unit = fc.oneof(

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { ensureClusterPki, ensureLeafCertificate } from '@wherry/pki';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { freePort } from '../../../test/harness/free-port.ts';
+import { freePort } from '@wherry/harness/free-port';
 import { podPrograms } from './program-path.ts';
 
 const run = promisify(execFile);

@@ -1,6 +1,6 @@
 import type { Lease } from '@wherry/api';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { readBody, sendJson, startFakeServer, type Request, type Response } from './testing/fake-server.ts';
 import { claimLease, mayAcquire, observeLease, releaseLease } from './leader-election-state.ts';
 import { LeaderElector } from './leader-elector.ts';

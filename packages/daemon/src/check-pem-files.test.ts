@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { damageCases, damages } from '../../../test/harness/file-damage.ts';
+import { damageCases, damages } from '@wherry/harness/file-damage';
 import { requirePemFlags } from './check-pem-files.ts';
 
 const keys = ['tlsCertFile', 'etcdCafile', 'kubeletClientKey', 'kubeletCertificateAuthority', 'serviceAccountKeyFile'];

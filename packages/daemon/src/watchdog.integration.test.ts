@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { eventually } from '../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 
 const fakeDaemon = fileURLToPath(new URL('testing/fake-daemon.ts', import.meta.url));
 /** Stands for systemd: it binds the socket and prints each message. Node has no datagram sockets of this kind. */

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createCa } from './certificate.ts';
 import { createCertificateRequest, readCertificateRequest, signCertificateRequest } from './certificate-request.ts';
-import { cases } from '../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 const names = { dnsNames: ['n1.example'], ipAddresses: ['192.0.2.7'] };
 const subject = { commonName: 'system:node:n1', organizations: ['system:nodes'] };

@@ -2,7 +2,7 @@ import { createHmac, generateKeyPairSync, sign } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isSignedBy, toJwk, parseJwt, signJwt, verificationKey } from './jwt.ts';
-import { cases } from '../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 const rsa = generateKeyPairSync('rsa', { modulusLength: 2048 });
 const ec = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });

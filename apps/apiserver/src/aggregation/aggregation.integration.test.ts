@@ -7,8 +7,8 @@ import { connect, type TLSSocket } from 'node:tls';
 import { apiServices, getCondition, services, type APIService } from '@wherry/api';
 import { createCa, issue, type KeyPair } from '@wherry/pki';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { RawClient } from '../testing/raw-client.ts';
 
 interface Seen {

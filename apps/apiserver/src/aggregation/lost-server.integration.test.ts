@@ -4,8 +4,8 @@ import { connect, type Socket } from 'node:net';
 import { apiServices, endpointSlices, getCondition, services } from '@wherry/api';
 import { createCa, issue } from '@wherry/pki';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { RawClient } from '../testing/raw-client.ts';
 import { RemoteApi } from './remote-api.ts';
 

@@ -8,7 +8,7 @@ import {
 } from '@wherry/api';
 import { createLogger } from '@wherry/daemon';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { AuditLog } from '../testing/audit-log.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { WebhookServer, type Webhook } from '../testing/webhook-server.ts';

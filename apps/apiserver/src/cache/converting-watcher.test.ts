@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { ConvertingWatcher, type ConvertEntries } from './converting-watcher.ts';
 import { createStorageEncoding, encodeForStorage, type Entry } from './entry.ts';
 import { WatchCache } from './watch-cache.ts';

@@ -2,7 +2,7 @@ import type { ConfigMap } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { createStorageEncoding, encodeForStorage, entryFromStorage } from './entry.ts';
 import { indexBucket, keyBucket, namespaceBucket, WatchCache } from './watch-cache.ts';
 import { CacheWatcher } from './watcher.ts';

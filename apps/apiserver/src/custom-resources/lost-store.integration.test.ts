@@ -2,8 +2,8 @@ import { customResourceDefinitions } from '@wherry/api';
 import { openMemoryStore, StorageError, type Storage, type WatchHandlers } from '@wherry/store';
 import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
-import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 
 const definition = {
   metadata: { name: 'widgets.shop.example.com' },

@@ -1,8 +1,8 @@
 import { customResourceDefinitions, type CustomResourceDefinition } from '@wherry/api';
 import { openMemoryStore, type Storage } from '@wherry/store';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { Entry } from '../cache/entry.ts';
 
 const stored = 300;

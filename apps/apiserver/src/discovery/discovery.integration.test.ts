@@ -1,7 +1,7 @@
 import { customResourceDefinitions, resources, type CustomResourceDefinition } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { refusal } from '../testing/objects.ts';
 import { compareApiVersions } from './group-versions.ts';
 

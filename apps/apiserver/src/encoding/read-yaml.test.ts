@@ -2,7 +2,7 @@ import { yamlOptions } from '@wherry/client/yaml-options';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import { readYaml } from './read-yaml.ts';
 
 test('a document is read as YAML 1.1, which includes JSON', async () => {

@@ -2,8 +2,8 @@ import { clusterRoleBindings, clusterRoles, configMaps } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { openMemoryStore } from '@wherry/store';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { configMap, refusal } from '../testing/objects.ts';
 import { historyPath } from '../verbs/past.ts';
 

@@ -2,7 +2,7 @@ import { connect as connect2, constants, type ClientHttp2Session } from 'node:ht
 import { connect } from 'node:tls';
 import { configMaps } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { configMap, refusal } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

@@ -9,8 +9,8 @@ import {
   validatingWebhookConfigurations,
 } from '@wherry/api';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { configMap } from '../testing/objects.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { WebhookServer } from '../testing/webhook-server.ts';

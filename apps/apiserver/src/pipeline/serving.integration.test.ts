@@ -10,8 +10,8 @@ import { configMaps, events } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { openStore } from '@wherry/store';
 import { expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { configMap, refusal } from '../testing/objects.ts';
 
 async function withCluster(

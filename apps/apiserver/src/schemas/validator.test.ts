@@ -3,7 +3,7 @@ import { decode, formatFieldError, type FieldError, type KubeObject } from '@whe
 import { appliedConfigurationErrors } from '@wherry/apimachinery/managed-fields';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import { compileDefaults } from './defaulting.ts';
 import { customResourceRules } from './rules.ts';
 import { toObjectSchema } from './structural-schema.ts';

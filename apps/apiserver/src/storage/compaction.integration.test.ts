@@ -1,6 +1,6 @@
 import { openMemoryStore } from '@wherry/store';
 import { expect, test, vi } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { createCompactor } from './compaction.ts';
 
 const put = (key: string, value: string) => ({ type: 'put' as const, key, value: Buffer.from(value) });

@@ -17,7 +17,7 @@ import { openStore, type Store, openMemoryStore } from '@wherry/store';
 import { snapshotStatus } from '@wherry/store/backup';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { backupFileName, findBackupsOfMember } from '@wherry/store/backup-files';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { type BackupOptions, runScheduledBackups } from './scheduled-backups.ts';
 
 let folder: string;

@@ -5,7 +5,7 @@ import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
 import { clusterRoleBindings, clusterRoles, nodes, pods } from '@wherry/api';
 import { RestClient, type ClientConfig } from '@wherry/client';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { isProxyableAddress, resolveProxyableAddress } from '../registry/services/proxyable-addresses.ts';
 import { pod, refusal } from '../testing/objects.ts';
 import { BackendConnector } from './connector.ts';

@@ -1,7 +1,7 @@
 import { namespaces, roleBindings, roles, type Namespace } from '@wherry/api';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { RawClient } from './raw-client.ts';
 
 /**

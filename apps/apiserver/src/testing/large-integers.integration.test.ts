@@ -2,8 +2,8 @@ import { resources, type Resource } from '@wherry/api';
 import { getOwn, isInvalid, isMap, parseExactJson, type Schema } from '@wherry/apimachinery';
 import type { RestRequest } from '@wherry/client';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { accepted, maximalObject } from './maximal-objects.ts';
 import { patching, WebhookServer } from './webhook-server.ts';
 

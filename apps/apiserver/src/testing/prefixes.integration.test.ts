@@ -1,6 +1,6 @@
 import { configMaps, namespaces, roleBindings, roles, secrets, type Namespace, type Secret } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { RawClient } from './raw-client.ts';
 
 /**

@@ -12,8 +12,8 @@ import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { createCa, issue } from '@wherry/pki';
 import { expect, onTestFinished } from 'vitest';
-import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import type { ApiserverOptions } from '../options.ts';
 
 interface Review {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { resources, type CustomResourceDefinition, type Resource } from '@wherry/api';
 import { isConflict, type KubeObject, type WatchEvent } from '@wherry/apimachinery';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { accepted, maximalObject, variantsOf } from './maximal-objects.ts';
 import { fieldsIn, fieldsOf, missing, type Json } from './maximal.ts';
 

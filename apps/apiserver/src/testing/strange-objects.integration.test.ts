@@ -3,7 +3,7 @@ import { runInNewContext } from 'node:vm';
 import { customResourceDefinitions, resources, type Resource } from '@wherry/api';
 import { StatusError, type KubeObject } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { accepted, maximalObject } from './maximal-objects.ts';
 import { Random } from './random.ts';
 import { RawClient, type RawAnswer } from './raw-client.ts';

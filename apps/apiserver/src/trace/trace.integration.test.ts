@@ -1,7 +1,7 @@
 import { clusterRoleBindings, clusterRoles, configMaps, pods, secrets } from '@wherry/api';
 import { RestClient, type ClientConfig } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { configMap, pod, refusal, take } from '../testing/objects.ts';
 import { readTrace, type Line } from '../testing/read-trace.ts';
 import { tracePath } from './tracer.ts';

@@ -8,8 +8,8 @@ import { openMemoryStore, StorageError } from '@wherry/store';
 import { startTracing } from '@wherry/tracing';
 import { startCollector } from '@wherry/tracing/testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { startReviewWebhook, startWithAccess } from '../testing/review-server.ts';
 import { WebhookServer } from '../testing/webhook-server.ts';
 

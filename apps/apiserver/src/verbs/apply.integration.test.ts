@@ -1,7 +1,7 @@
 import { configMaps, deployments, type ConfigMap, type Deployment } from '@wherry/api';
 import type { KubeObject, ManagedFieldsEntry, StatusError } from '@wherry/apimachinery';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { configMap, deployment, refusal } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

@@ -1,7 +1,7 @@
 import { configMaps, jobs, namespaces, nodes, pods, type Namespace } from '@wherry/api';
 import { isNotFound } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { configMap, pod, refusal } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

@@ -1,6 +1,6 @@
 import type { Status } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { RawClient } from '../testing/raw-client.ts';
 
 let cluster: TestApiserver;

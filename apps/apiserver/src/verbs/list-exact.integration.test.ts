@@ -2,8 +2,8 @@ import { configMaps, customResourceDefinitions, nodes } from '@wherry/api';
 import type { KubeObject, ListMeta } from '@wherry/apimachinery';
 import type { RestRequest } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { configMap, refusal } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

@@ -1,7 +1,7 @@
 import { configMaps, namespaces, pods } from '@wherry/api';
 import { isExpired, type ListMeta } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { configMap, pod, refusal } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

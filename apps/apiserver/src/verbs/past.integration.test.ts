@@ -2,7 +2,7 @@ import { clusterRoleBindings, clusterRoles, configMaps, namespaces, roleBindings
 import { RestClient } from '@wherry/client';
 import { openMemoryStore, type Store } from '@wherry/store';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { configMap, refusal, summary, take } from '../testing/objects.ts';
 
 const minute = 60_000;

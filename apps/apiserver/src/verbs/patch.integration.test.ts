@@ -1,8 +1,8 @@
 import { configMaps, customResourceDefinitions, type ConfigMap } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { configMap, deployment, refusal } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

@@ -2,7 +2,7 @@ import { configMaps, namespaces, nodes, pods, type ConfigMap } from '@wherry/api
 import { isExpired, type WatchEvent } from '@wherry/apimachinery';
 import { openMemoryStore } from '@wherry/store';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { configMap, pod, refusal, summary, take } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

@@ -1,7 +1,7 @@
 import { configMaps, deployments, leases, pods, type ConfigMap, type Pod } from '@wherry/api';
 import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { configMap, deployment, pod, refusal } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

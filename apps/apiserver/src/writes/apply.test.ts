@@ -3,7 +3,7 @@ import { applyDefaults } from '@wherry/api/defaults';
 import { clone, decode, runAtOnce, StatusError, type JsonMap, type KubeObject } from '@wherry/apimachinery';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import type { Registry } from '../registry/registry.ts';
 import type { Served } from '../registry/served.ts';
 import { applyObject } from './apply.ts';

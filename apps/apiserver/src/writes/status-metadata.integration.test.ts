@@ -1,7 +1,7 @@
 import { deployments, pods, priorityLevelConfigurations, services, type Resource } from '@wherry/api';
 import { isNotFound, type KubeObject } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { pod, refusal, service } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

@@ -14,9 +14,9 @@ import {
   type ValidationRule,
 } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { storeUnvalidated } from '../../../../test/harness/control-plane/stored-objects.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { storeUnvalidated } from '@wherry/harness/control-plane/stored-objects';
+import { eventually } from '@wherry/harness/wait';
 import { deployment, pod, refusal, service } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

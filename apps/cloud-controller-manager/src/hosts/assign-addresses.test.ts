@@ -2,7 +2,7 @@ import type { Node, Service } from '@wherry/api';
 import { keyOf } from '@wherry/client';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import { nodeFixture, requesting, serviceFixture } from '../testing/cluster-fixture.ts';
 import type { AddressAssignments, LoadBalancerState } from './load-balancer-state.ts';
 import { assignAddresses } from './assign-addresses.ts';

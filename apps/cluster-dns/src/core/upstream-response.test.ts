@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { opt, query, describeMessage } from '../testing/dns-fixture.ts';
 import { encodeQuery, parseUpstreamResponse, adaptResponse, type UpstreamResponse } from './upstream-response.ts';
 import { parseRequest, type DnsRequest } from './request.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 function requestFor(name: string, type = 'A', more: Partial<Packet> = {}): DnsRequest {
   const result = parseRequest(query(name, type, more));

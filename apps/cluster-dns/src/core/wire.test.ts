@@ -7,7 +7,7 @@ import { encodeResponse } from './encode.ts';
 import { opt, query, describeMessage } from '../testing/dns-fixture.ts';
 import type { ResourceRecord } from './records.ts';
 import { parseRequest, skipName, type DnsRequest } from './request.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 function read(bytes: Buffer): DnsRequest {
   const result = parseRequest(bytes);

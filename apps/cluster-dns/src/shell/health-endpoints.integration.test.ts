@@ -1,7 +1,7 @@
 import { Health } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { expect, test } from 'vitest';
-import { freePort } from '../../../../test/harness/free-port.ts';
+import { freePort } from '@wherry/harness/free-port';
 import type { DnsFlags } from '../flags.ts';
 import { serveHealthEndpoints } from './health-endpoints.ts';
 

@@ -1,8 +1,8 @@
 import { endpointSlices, namespaces, pods, services, type Pod, type Service } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { expect, onTestFinished, test } from 'vitest';
-import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { answerQuestion } from '../core/answer.ts';
 import { ClusterIndex } from '../core/cluster-index.ts';
 import { recordType } from '../core/codes.ts';

@@ -2,7 +2,7 @@ import { certificateSigningRequests, clusterRoleBindings, configMaps, namespaces
 import { RestClient } from '@wherry/client';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { startTestCluster, type TestCluster } from '../testing/cluster.ts';
 import { certificateApprovingController } from './approve.ts';
 

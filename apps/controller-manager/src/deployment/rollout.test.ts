@@ -6,7 +6,7 @@ import { reconcileReplicaSet } from '../replica-set/reconcile.ts';
 import type { Plan } from '../runner/plan.ts';
 import { maxSurge, maxUnavailable } from './bounds.ts';
 import { reconcileDeployment } from './reconcile.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 /** A generator of numbers in [0, 1) that is repeatable with the same seed (mulberry32). */
 function random(seed: number): () => number {

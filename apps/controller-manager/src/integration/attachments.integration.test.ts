@@ -10,7 +10,7 @@ import {
   volumeAttachments,
 } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { attachDetachController } from '../attach-detach/controller.ts';
 import { readAttachView } from '../attach-detach/view.ts';
 import { podGcController } from '../pod-gc/controller.ts';

@@ -17,7 +17,7 @@ import {
   type MetricSpec,
 } from '@wherry/api';
 import { customResource, formatTime } from '@wherry/client';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { deploymentController } from '../deployment/controller.ts';
 import { horizontalPodAutoscalerController } from '../horizontal-pod-autoscaler/controller.ts';
 import { replicaSetController } from '../replica-set/controller.ts';

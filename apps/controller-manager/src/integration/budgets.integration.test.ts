@@ -12,7 +12,7 @@ import {
   type PodDisruptionBudgetStatus,
 } from '@wherry/api';
 import { customResource, formatTime } from '@wherry/client';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { deploymentController } from '../deployment/controller.ts';
 import { disruptionController } from '../disruption/controller.ts';
 import { replicaSetController } from '../replica-set/controller.ts';

@@ -1,7 +1,7 @@
 import { configMaps, customResourceDefinitions, namespaces, type CustomResourceDefinition } from '@wherry/api';
 import { isNotFound, type KubeObject } from '@wherry/apimachinery';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { garbageCollector } from '../garbage-collector/controller.ts';
 import { namespaceController } from '../namespace/controller.ts';
 import { startTestCluster, type TestCluster } from '../testing/cluster.ts';

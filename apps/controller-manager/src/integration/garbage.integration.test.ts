@@ -10,7 +10,7 @@ import {
   type Namespace,
 } from '@wherry/api';
 import { isNotFound } from '@wherry/apimachinery';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { garbageCollector } from '../garbage-collector/controller.ts';
 import { namespaceController } from '../namespace/controller.ts';
 import { replicaSetController } from '../replica-set/controller.ts';

@@ -14,7 +14,7 @@ import { createCa } from '@wherry/pki';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import { isSignedBy, parseJwt, verificationKey } from '@wherry/pki/jwt';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { bootstrapSigner } from '../bootstrap-token/sign.ts';
 import { reconcileTokenCleaner, tokenCleaner } from '../bootstrap-token/clean.ts';
 import { certificateApprovingController } from '../certificates/approve.ts';

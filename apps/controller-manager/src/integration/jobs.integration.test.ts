@@ -10,7 +10,7 @@ import {
   type PodStatus,
   type PodTemplateSpec,
 } from '@wherry/api';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { cronJobController } from '../cron-job/controller.ts';
 import { jobController } from '../job/controller.ts';
 import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';

@@ -13,7 +13,7 @@ import {
   type Service,
 } from '@wherry/api';
 import { formatTime } from '@wherry/client';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { endpointSliceController } from '../endpoint-slice/controller.ts';
 import { endpointSliceMirroringController } from '../endpoint-slice-mirroring/controller.ts';
 import { reconcileMirroredSlices } from '../endpoint-slice-mirroring/reconcile.ts';

@@ -12,7 +12,7 @@ import {
   type Node,
 } from '@wherry/api';
 import { formatMicroTime, formatTime } from '@wherry/client';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { nodeIpamController } from '../node-ipam/controller.ts';
 import { nodeLifecycleController } from '../node-lifecycle/controller.ts';
 import { podGcController } from '../pod-gc/controller.ts';

@@ -10,7 +10,7 @@ import {
   type Pod,
   type ResourceQuota,
 } from '@wherry/api';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { resourceQuotaController } from '../resource-quota/controller.ts';
 import { claimProtectionController } from '../storage-protection/controllers.ts';
 import { startTestCluster, type TestCluster } from '../testing/cluster.ts';

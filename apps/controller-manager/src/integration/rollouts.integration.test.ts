@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { deployments, events, getCondition, pods, replicaSets } from '@wherry/api';
-import { startCluster, type Cluster } from '../../../../test/harness/control-plane/simulated-cluster.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startCluster, type Cluster } from '@wherry/harness/control-plane/simulated-cluster';
+import { eventually } from '@wherry/harness/wait';
 import { listItems, webDeployment } from '../testing/cluster.ts';
 
 /** These tests need pods that start and terminate, so they run with a scheduler and simulated nodes. */

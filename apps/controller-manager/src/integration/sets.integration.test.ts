@@ -12,8 +12,8 @@ import {
   type Pod,
   type StatefulSet,
 } from '@wherry/api';
-import { startCluster, type Cluster } from '../../../../test/harness/control-plane/simulated-cluster.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startCluster, type Cluster } from '@wherry/harness/control-plane/simulated-cluster';
+import { eventually } from '@wherry/harness/wait';
 import { daemonSetController } from '../daemon-set/controller.ts';
 import { garbageCollector } from '../garbage-collector/controller.ts';
 import { statefulSetController } from '../stateful-set/controller.ts';

@@ -16,8 +16,8 @@ import {
 import type { KubeObject } from '@wherry/apimachinery';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { storeUnvalidated } from '../../../../test/harness/control-plane/stored-objects.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { storeUnvalidated } from '@wherry/harness/control-plane/stored-objects';
+import { eventually } from '@wherry/harness/wait';
 import { cronJobController } from '../cron-job/controller.ts';
 import { daemonSetController } from '../daemon-set/controller.ts';
 import { deploymentController } from '../deployment/controller.ts';

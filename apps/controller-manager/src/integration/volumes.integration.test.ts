@@ -12,7 +12,7 @@ import {
   type Pod,
 } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { ephemeralVolumeController } from '../ephemeral-volume/controller.ts';
 import { localPathProvisioner } from '../local-path/controller.ts';
 import { volumeBinder } from '../persistent-volume/controller.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { clone } from '@wherry/apimachinery';
 import { deployments, events, getCondition, pods, replicaSets, replicationControllers, type Pod } from '@wherry/api';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { deploymentController } from '../deployment/controller.ts';
 import { newReplicaSet } from '../deployment/new-set.ts';
 import { replicaSetController } from '../replica-set/controller.ts';

@@ -6,7 +6,7 @@ import type { JobMemory } from './back-off.ts';
 import { finishedCondition } from './finished.ts';
 import { hasTrackingFinalizer } from './pod-facts.ts';
 import { reconcileJob } from './reconcile.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 const refusal = {
   verb: 'create',

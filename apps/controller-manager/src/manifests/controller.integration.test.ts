@@ -5,8 +5,8 @@ import { configMaps, events, leases } from '@wherry/api';
 import { RestClient, type ClientConfig } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { ManifestsController } from './controller.ts';
 
 const inDefault = { namespace: 'default' };

@@ -3,7 +3,7 @@ import { alreadyExists, timeout, type KubeObject } from '@wherry/apimachinery';
 import { mustParseCidr } from '@wherry/basics';
 import { keyOf, RestClient, type Clock, type ObjectStore, type RestRequest, type Worker } from '@wherry/client';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { cronJobController } from '../cron-job/controller.ts';
 import { daemonSetController } from '../daemon-set/controller.ts';
 import { nodeIpamController } from '../node-ipam/controller.ts';

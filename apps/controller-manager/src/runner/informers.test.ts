@@ -2,7 +2,7 @@ import { object } from '@wherry/apimachinery';
 import type { ListOptions, RestClient } from '@wherry/client';
 import { configMaps, type Resource } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { Informers } from './informers.ts';
 
 const widgets: Resource = {

@@ -1,6 +1,6 @@
 import { getCondition, serviceCidrs, services } from '@wherry/api';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 import { serviceCidrController } from './controller.ts';
 import { reconcileServiceCidr } from './reconcile.ts';

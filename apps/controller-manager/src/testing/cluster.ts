@@ -3,7 +3,7 @@ import type { KubeObject } from '@wherry/apimachinery';
 import type { Deployment, Resource } from '@wherry/api';
 import { RestClient, type ClientConfig, type RestRequest, type StreamResponse } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import type { Controller } from '../runner/controller.ts';
 import { runControllers } from '../start.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { LineBuffer } from './line-buffer.ts';
 import { LogFeed, skippedLines } from './log-feed.ts';
 

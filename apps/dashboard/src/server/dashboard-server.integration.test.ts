@@ -6,7 +6,7 @@ import { configMaps, serviceAccounts } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { openPage } from '../page/open-page.ts';
 import { AddressToken } from './address-token.ts';
 import { LoginSessions } from './login-sessions.ts';

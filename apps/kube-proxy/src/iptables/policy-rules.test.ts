@@ -10,7 +10,7 @@ import { policyModel } from '../core/policy/policy-model.ts';
 import { policyRules } from './policy-rules.ts';
 import { toPolicyPod, type PolicyView, trimPodForPolicies } from '../core/policy/policy-view.ts';
 import { inIPv6 } from '../testing/ipv6.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 const podCidrs = { node1: '10.244.1.0/24', node2: '10.244.2.0/24' };
 

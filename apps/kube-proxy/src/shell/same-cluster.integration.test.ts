@@ -1,7 +1,7 @@
 import { nodes, services } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { expect, onTestFinished, test } from 'vitest';
-import { copyClusterUid, startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { copyClusterUid, startTestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { requireSameCluster } from './same-cluster.ts';
 
 test('kube-proxy reads nothing from another cluster until its node is registered there', async () => {

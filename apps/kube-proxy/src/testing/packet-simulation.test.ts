@@ -4,7 +4,7 @@ import { type Packet, simulatePacket } from './packet-simulation.ts';
 import type { ServiceView } from '../core/service-model.ts';
 import { createRulePlanner } from './rule-planner.ts';
 import { defaultConfig, service, slice } from './scenarios.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 /** Compares the simulated rules with the definition of Services, for random clusters and packets. */
 const own = ['192.168.1.1', '127.0.0.1', '10.244.0.1'];

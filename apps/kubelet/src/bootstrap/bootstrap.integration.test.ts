@@ -10,8 +10,8 @@ import { certificateSigningRequests, clusterRoleBindings, nodes, secrets } from 
 import { RestClient, clusterEntryOf, loadKubeconfig } from '@wherry/client';
 import { createCa, issue } from '@wherry/pki';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { startCluster, type Cluster } from '../../../../test/harness/control-plane/simulated-cluster.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startCluster, type Cluster } from '@wherry/harness/control-plane/simulated-cluster';
+import { eventually } from '@wherry/harness/wait';
 import { KubeletServer, type KubeletServerOptions } from '../server/server.ts';
 import { CertificateFiles } from './certificate-files.ts';
 import { openClientCredentials, type ClientCredentialsOptions } from './client-credentials.ts';

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Registry } from '@wherry/daemon/metrics';
 import { createCa, issue } from '@wherry/pki';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { CertificateFiles } from './certificate-files.ts';
 import type { CertificateWithKey } from './certificate-with-key.ts';
 import { keepCertificateRenewed } from './certificate-renewal.ts';

@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { nodes } from '@wherry/api';
 import { createLogger } from '@wherry/daemon';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { DockerImages } from '../runtime/docker/docker-images.ts';
 import { createDockerClient } from '../runtime/docker/engine/docker-client.ts';
 import { KubeletServer, type KubeletServerOptions } from '../server/server.ts';

@@ -7,11 +7,7 @@ import type { StoreIdentity } from '@wherry/apimachinery';
 import { runProgram } from '@wherry/basics';
 import { type AskOtherServers, RestClient, type ServerReader } from '@wherry/client';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import {
-  copyClusterUid,
-  startTestApiserver,
-  type TestApiserver,
-} from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { copyClusterUid, startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import type { RuntimeStatus } from '../runtime/container-runtime.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 

@@ -1,8 +1,8 @@
 import { nodes } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { NodeAgent } from './node-agent.ts';
 import type { NodeStatusInput } from './node-object.ts';
 

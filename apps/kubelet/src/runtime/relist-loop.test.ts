@@ -1,6 +1,6 @@
 import { Health } from '@wherry/daemon';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { runRelistLoop } from './relist-loop.ts';
 
 test.each(['hangs', 'fails'])(

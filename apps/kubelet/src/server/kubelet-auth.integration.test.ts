@@ -8,7 +8,7 @@ import { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { expect, test } from 'vitest';
-import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { KubeletServer, type KubeletServerOptions } from './server.ts';
 
 test('the permissions of a token decide which paths of the kubelet it can access', async () => {

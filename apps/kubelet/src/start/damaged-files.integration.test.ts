@@ -7,7 +7,7 @@ import { volumeRecordsFolder } from '@wherry/api';
 import { recordCgroups } from '@wherry/basics';
 import { createCa, issue } from '@wherry/pki';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { damageCases, damages } from '../../../../test/harness/file-damage.ts';
+import { damageCases, damages } from '@wherry/harness/file-damage';
 import { CertificateFiles } from '../bootstrap/certificate-files.ts';
 import { openClientCredentials } from '../bootstrap/client-credentials.ts';
 import { findServingCertificate } from '../bootstrap/serving-renewal.ts';

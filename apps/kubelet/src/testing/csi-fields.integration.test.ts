@@ -1,6 +1,6 @@
 import { csiNodes, persistentVolumeClaims, secrets, type PersistentVolume } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { describeVolume, needsGroup } from '../volumes/csi/pod-volume.ts';
 import { CsiScene, driverName, namespace } from './csi-scene.ts';
 

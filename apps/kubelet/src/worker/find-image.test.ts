@@ -1,6 +1,6 @@
 import type { Pod } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { newPodHistory } from '../pod/state/pod-history.ts';
 import { findImage } from './find-image.ts';
 import type { PodHandle } from './pod-handle.ts';

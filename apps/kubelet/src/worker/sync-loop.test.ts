@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import { SyncLoop, syncBurst, syncIntervalMs } from './sync-loop.ts';
 
 afterEach(() => vi.useRealTimers());

@@ -1,6 +1,6 @@
 import type { Logger } from '@wherry/daemon';
 import { expect, onTestFinished, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { UsageStore } from '../core/usage-store.ts';
 import { kubeletMetrics, nodeWithKubelet } from '../testing/fake-kubelet.ts';
 import { maxConcurrentScrapes, Scraper } from './scraper.ts';

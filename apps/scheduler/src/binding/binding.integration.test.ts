@@ -2,7 +2,7 @@ import { conflict, notFound, timeout } from '@wherry/apimachinery';
 import { declaredNodeFeatures, type Pod } from '@wherry/api';
 import { createLogger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
 import { createDefaultProfiles } from '../testing/default-profile.ts';
 import { Scheduler } from '../scheduler.ts';

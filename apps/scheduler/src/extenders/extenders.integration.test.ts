@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { createCa, issue } from '@wherry/pki';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import type { ExtenderConfiguration } from '../configuration/schema.ts';
 import { nodeFixture, podFixture, type PodFixtureOptions } from '../testing/pod-fixture.ts';
 import { startScheduler } from '../testing/scheduler-fixture.ts';

@@ -8,7 +8,7 @@ import { nodeFixture, podFixture, type NodeFixtureOptions, type PodFixtureOption
 import { createPodInfo, type PodInfo } from '../state/pod-info.ts';
 import { schedulePod, type NoNodeFound } from './schedule-pod.ts';
 import { SchedulingQueue, type QueuedPod } from './scheduling-queue.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 const zone = fc.constantFrom('a', 'b');
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
 import { startScheduler, type SchedulerFixture } from '../testing/scheduler-fixture.ts';
 

@@ -6,7 +6,7 @@ import { fitErrorMessage } from '../framework/diagnosis.ts';
 import { nodeFixture, podFixture, type PodFixtureOptions } from '../testing/pod-fixture.ts';
 import { createPodInfo } from './pod-info.ts';
 import { feasibleNodesToFind, schedulePod } from '../framework/schedule-pod.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import { NodeInfo } from './node-info.ts';
 
 const shortPod = (i: number, milli: number, port: number | undefined): PodFixtureOptions => ({

@@ -1,7 +1,7 @@
 import { deployments, mutatingWebhookConfigurations, pods } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { startCluster, type Cluster } from '../index.ts';
 
 // The longer tests are in test/cluster/autoscaler.

@@ -13,10 +13,10 @@ import { customResource, RestClient } from '@wherry/client';
 import { createCa, issue } from '@wherry/pki';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { stringify } from 'yaml';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { kubeconfigOf } from '../cluster/kubeconfig.ts';
 import { apply, waitFor } from '../index.ts';
-import { freePort } from '../../../../test/harness/free-port.ts';
+import { freePort } from '@wherry/harness/free-port';
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 60_000 });
 

@@ -17,7 +17,7 @@ import {
 } from '@wherry/api';
 import { internalError, timeout, type KubeObject } from '@wherry/apimachinery';
 import { ConnectionError, RestClient, systemClock, type RestRequest } from '@wherry/client';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { prepareControllers } from '../cluster/run-controllers.ts';
 import { createCredentials } from '../credentials.ts';
 import { connectionReset, lateEvents, lostEvents, oldList, serverError, startCluster, type Cluster } from '../index.ts';

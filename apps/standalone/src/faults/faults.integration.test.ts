@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { configMaps, deployments, secrets, type ConfigMap, type Resource } from '@wherry/api';
 import { Informer, RestClient } from '@wherry/client';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import {
   conflict,
   connectionReset,

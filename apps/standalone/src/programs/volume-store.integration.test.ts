@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { temporaryPath } from '@wherry/basics';
 import { expect, test, vi } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { VolumeStore } from './volume-store.ts';
 
 const entry = { data: '\xff\0', mode: 420, uid: 1, gid: 2, modifiedMs: 3 };

@@ -17,7 +17,7 @@ import {
 } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type Cluster, startCluster } from '../../../../test/harness/control-plane/simulated-cluster.ts';
+import { type Cluster, startCluster } from '@wherry/harness/control-plane/simulated-cluster';
 import { Progress } from '../host/progress.ts';
 import { type CommandResult, runCommand } from '../testing/run-command.ts';
 import { addOns } from './add-on-list.ts';

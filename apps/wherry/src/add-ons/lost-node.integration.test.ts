@@ -1,8 +1,8 @@
 import { PassThrough } from 'node:stream';
 import { deployments, isPodReady, nodes, pods } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type Cluster, startCluster } from '../../../../test/harness/control-plane/simulated-cluster.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { type Cluster, startCluster } from '@wherry/harness/control-plane/simulated-cluster';
+import { eventually } from '@wherry/harness/wait';
 import { Progress } from '../host/progress.ts';
 import { keepAddOnsCurrent } from './keep-add-ons-current.ts';
 

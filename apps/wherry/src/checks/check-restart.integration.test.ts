@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { leases, secrets } from '@wherry/api';
 import { kvService } from '@wherry/store/etcd-proto';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { freePort } from '../../../../test/harness/free-port.ts';
+import { freePort } from '@wherry/harness/free-port';
 import { ensureControlPlaneCertificates } from '../certs/certificates.ts';
 import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
 import type { Component } from '../config/host.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { clone, decode, deepEqual, formatFieldErrors, type KubeObject, type Schema } from '@wherry/apimachinery';
 import { expect, test } from 'vitest';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import { applyDefaults } from '../defaults/index.ts';
 import { resources } from '../resources/index.ts';
 import { validateCreate, validateStatusUpdate, validateUpdate } from './index.ts';

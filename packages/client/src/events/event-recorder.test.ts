@@ -1,6 +1,6 @@
 import type { Event } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { EventRecorder } from './event-recorder.ts';
 import { readBody, sendJson, startFakeServer } from '../testing/fake-server.ts';
 import { RestClient } from '../rest/rest-client.ts';

@@ -1,7 +1,7 @@
 import { configMaps, type ConfigMap } from '@wherry/api';
 import { expect, test, vi } from 'vitest';
-import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { Informer } from './informer.ts';
 import { LeaderElector } from '../leader-elector.ts';
 import { RestClient } from '../rest/rest-client.ts';

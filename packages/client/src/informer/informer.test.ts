@@ -1,6 +1,6 @@
 import { configMaps, type ConfigMap } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { sendJson, startFakeServer, type Response } from '../testing/fake-server.ts';
 import { Informer } from './informer.ts';
 import { RestClient } from '../rest/rest-client.ts';

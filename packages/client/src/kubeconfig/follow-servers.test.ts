@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { sendJson, startFakeServer } from '../testing/fake-server.ts';
 import { followServers, type FollowServersOptions, nextServers } from './follow-servers.ts';
 import { clusterEntryOf } from './kubeconfig-file.ts';

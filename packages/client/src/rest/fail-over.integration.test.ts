@@ -1,8 +1,8 @@
 import { createServer as createTcpServer, type AddressInfo, type Socket } from 'node:net';
 import { configMaps, type ConfigMap } from '@wherry/api';
 import { expect, test, vi } from 'vitest';
-import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { sendJson, startFakeServer } from '../testing/fake-server.ts';
 import { Informer } from '../informer/informer.ts';
 import { RestClient } from './rest-client.ts';

@@ -3,7 +3,7 @@ import { isNotFound, StatusError } from '@wherry/apimachinery';
 import { configMaps, pods } from '@wherry/api';
 import { WebSocketServer } from 'ws';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { readBody, sendJson, startFakeServer } from '../testing/fake-server.ts';
 import { RestClient } from './rest-client.ts';
 import { ConnectionError } from '../transport/transport.ts';

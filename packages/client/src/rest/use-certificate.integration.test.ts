@@ -1,8 +1,8 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { configMaps, selfSubjectReviews } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { RestClient } from './rest-client.ts';
 
 let cluster: TestApiserver;

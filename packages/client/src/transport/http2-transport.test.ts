@@ -1,7 +1,7 @@
 import { connect as connectHttp2, createServer } from 'node:http2';
 import { connect, createServer as createTcpServer, type AddressInfo, type Socket } from 'node:net';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { Http2Transport } from './http2-transport.ts';
 import { ConnectionError, type TransportResponse } from './transport.ts';
 

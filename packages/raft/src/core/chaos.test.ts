@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { ChaosCluster } from '../testing/chaos.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 /**
  * RAFT_SEEDS sets the number of seeds, RAFT_FIRST_SEED the first one. RAFT_FIRST_SEED=n RAFT_SEEDS=1 repeats a single

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openLevelDisk } from './level-disk.ts';
 import { findDamagedTable } from './level-tables.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 const footerBytes = 48;
 const path = mkdtempSync(join(tmpdir(), 'wherry-tables-'));

@@ -7,7 +7,7 @@ import type { Entry, SnapshotMetadata } from '../core/types.ts';
 import { DiskError } from '../disk/disk.ts';
 import { openDataDirectory } from '../disk/data-directory.ts';
 import { DiskLog } from './disk-log.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 const folder = mkdtempSync(join(tmpdir(), 'wherry-log-damage-'));
 afterAll(() => rmSync(folder, { recursive: true }));

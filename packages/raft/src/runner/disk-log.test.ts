@@ -5,7 +5,7 @@ import { type MemoryDisk, MemoryDataDirectory } from '../disk/memory-data-direct
 import { DiskLog } from './disk-log.ts';
 import { entryKey, metadataKey } from './disk-log-record.ts';
 import { encodeWithChecksum, decodeWithChecksum } from '../disk/checksum.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 const none: SnapshotMetadata = { index: 0, term: 0, timeMs: 0, configuration: { voters: [1], learners: [] } };
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { until } from '../../../../test/harness/wait.ts';
+import { until } from '@wherry/harness/wait';
 import { MemoryDataDirectory } from '../disk/memory-data-directory.ts';
 import { MemoryNetwork } from '../testing/memory-network.ts';
 import { applied, leaderOf, openMember, propose, type TestMember } from '../testing/members.ts';

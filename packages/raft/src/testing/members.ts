@@ -1,4 +1,4 @@
-import { until } from '../../../../test/harness/wait.ts';
+import { until } from '@wherry/harness/wait';
 import type { NodeId } from '../core/types.ts';
 import type { DataDirectory } from '../disk/disk.ts';
 import { RaftRunner, type RaftRunnerOptions } from '../runner/runner.ts';

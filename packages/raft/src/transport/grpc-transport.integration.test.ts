@@ -1,7 +1,7 @@
 import type { ServiceError } from '@grpc/grpc-js';
 import { connect, createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import { until } from '../../../../test/harness/wait.ts';
+import { until } from '@wherry/harness/wait';
 import type { Message, NodeId } from '../core/types.ts';
 import { MemoryDataDirectory } from '../disk/memory-data-directory.ts';
 import type { TransportReceiver } from '../runner/types.ts';

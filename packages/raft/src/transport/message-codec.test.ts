@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Message } from '../core/types.ts';
 import { CodecError } from './byte-codec.ts';
 import { codecVersion, decodeMessages, encodeMessages } from './message-codec.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 const int = fc.oneof(fc.maxSafeNat(), fc.nat(300), fc.constantFrom(2 ** 31, 2 ** 32, 2 ** 53 - 1));
 const time = fc.double({ noNaN: true, noDefaultInfinity: true });

@@ -1,7 +1,7 @@
 import { MemoryDisk } from '@wherry/raft/disk';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import { importSnapshot, exportSnapshot } from '../disk/snapshot.ts';
 import { command } from '../testing/arbitrary.ts';
 import { TestCore, comparableState, type LogEntry } from '../testing/test-core.ts';

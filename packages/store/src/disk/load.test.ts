@@ -1,7 +1,7 @@
 import { MemoryDisk, type DiskOperation } from '@wherry/raft/disk';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import type { Command } from '../core/command.ts';
 import { StorageError } from '../interface/storage.ts';
 import { command } from '../testing/arbitrary.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { MemoryDisk } from '@wherry/raft/disk';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import type { Command } from '../core/command.ts';
 import { StorageError } from '../interface/storage.ts';
 import { TestCore, comparableState } from '../testing/test-core.ts';

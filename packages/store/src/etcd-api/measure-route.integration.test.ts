@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { kvService, leaseService, maintenanceService } from '../etcd-proto/index.ts';
 import { MemoryEtcdStore } from '../testing/memory-etcd-store.ts';
 import { EtcdClient } from '../testing/etcd-contract/client.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { startEtcdApi } from '../etcd-api/index.ts';
 import type { Storage } from '../interface/storage.ts';
 import { openMemoryStore } from '../member/open.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { Level } from 'level';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import { StorageError, type Storage } from '../interface/storage.ts';
 import { Collector } from '../testing/contract/collector.ts';
 import { put, read, remove, write } from '../testing/contract/shorthand.ts';

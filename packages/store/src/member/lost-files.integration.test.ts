@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, expect, test } from 'vitest';
-import { damageCases, damages, readTree } from '../../../../test/harness/file-damage.ts';
+import { damageCases, damages, readTree } from '@wherry/harness/file-damage';
 import { restoreStore } from '../disk/restore.ts';
 import { dump, put, write } from '../testing/contract/shorthand.ts';
 import { openMemoryStore, openStore } from './open.ts';

@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { readStoppedMember, restoreStore } from '../backup.ts';
 import type { StorageError } from '../interface/storage.ts';
 import { Collector } from '../testing/contract/collector.ts';

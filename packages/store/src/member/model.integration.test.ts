@@ -1,7 +1,7 @@
 import { MemoryDataDirectory } from '@wherry/raft/disk';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import type { Operation } from '../interface/storage.ts';
 import { Collector } from '../testing/contract/collector.ts';
 import { dump } from '../testing/contract/shorthand.ts';

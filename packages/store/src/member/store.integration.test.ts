@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MemoryDataDirectory, type DiskOperation, type DataDirectory } from '@wherry/raft/disk';
 import { describe, expect, test } from 'vitest';
-import { eventually } from '../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { changeKey, encodeWithChecksum, summaryKey } from '../disk/record.ts';
 import type { Storage } from '../interface/storage.ts';
 import { Collector } from '../testing/contract/collector.ts';

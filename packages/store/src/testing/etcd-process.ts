@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { freePort } from '../../../../test/harness/free-port.ts';
+import { freePort } from '@wherry/harness/free-port';
 
 /** Finds the binary of a real etcd, in $WHERRY_CLIENTS or else in PATH. For tests. */
 export function findEtcd(): string | undefined {

@@ -9,7 +9,7 @@ import { headerDictionary } from './dictionary.ts';
 import { controlFrame, frameType, SpdyError } from './frames.ts';
 import { HeaderReader, HeaderWriter } from './header-block.ts';
 import { SpdySession, type SpdyEvent } from './session.ts';
-import { cases } from '../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 
 /**
  * Compresses header blocks like Go's SPDY framer: one zlib stream with the dictionary, and a sync flush after each

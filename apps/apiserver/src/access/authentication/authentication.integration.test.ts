@@ -6,7 +6,7 @@ import { RestClient } from '@wherry/client';
 import { createCa, issue } from '@wherry/pki';
 import { toJwk, signJwt, verificationKey } from '@wherry/pki/jwt';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { configMap, pod, refusal } from '../../testing/objects.ts';
 
 let cluster: TestApiserver;

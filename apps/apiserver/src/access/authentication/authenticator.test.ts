@@ -7,7 +7,7 @@ import { createCa, issue } from '@wherry/pki';
 import { signJwt } from '@wherry/pki/jwt';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { cases } from '../../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import { parseTokenAuthFile } from './authenticate-static-token.ts';
 import { Authenticator, type AuthenticationOptions } from './authenticator.ts';
 import { readServiceAccountKeys } from './service-account-keys.ts';

@@ -13,8 +13,8 @@ import { StatusError } from '@wherry/apimachinery';
 import { RestClient } from '@wherry/client';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { cases } from '../../../../../test/harness/cases.ts';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { cases } from '@wherry/harness/cases';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { pod, refusal } from '../../testing/objects.ts';
 
 const audience = 'https://kubernetes.default.svc';

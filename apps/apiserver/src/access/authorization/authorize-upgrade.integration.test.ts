@@ -2,7 +2,7 @@ import { request as httpsRequest } from 'node:https';
 import { clusterRoleBindings, clusterRoles, pods } from '@wherry/api';
 import type { ClientConfig } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { pod } from '../../testing/objects.ts';
 
 let cluster: TestApiserver;

@@ -11,7 +11,7 @@ import {
 } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { configMap, deployment } from '../../testing/objects.ts';
 import { Random } from '../../testing/random.ts';
 import { RawClient } from '../../testing/raw-client.ts';

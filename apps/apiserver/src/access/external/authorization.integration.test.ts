@@ -1,7 +1,7 @@
 import { configMaps } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { configMap, refusal } from '../../testing/objects.ts';
 import { startReviewWebhook, startWithAccess, temporaryFile } from '../../testing/review-server.ts';
 

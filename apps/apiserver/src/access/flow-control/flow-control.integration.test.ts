@@ -6,7 +6,7 @@ import {
 } from '@wherry/api';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import type { RequestInfo } from '../../request/request-info.ts';
 import { classifyRequest, sortFlowSchemas } from './classify.ts';
 import { defaultFlowSchemas, defaultPriorityLevels } from './default-configuration.ts';

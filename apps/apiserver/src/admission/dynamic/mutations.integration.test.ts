@@ -11,8 +11,8 @@ import {
 } from '@wherry/api';
 import { customResource } from '@wherry/client';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { configMap, deployment, pod, refusal } from '../../testing/objects.ts';
 import { patching, WebhookServer } from '../../testing/webhook-server.ts';
 

@@ -10,8 +10,8 @@ import {
 } from '@wherry/api';
 import { customResource } from '@wherry/client';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { configMap, deployment, refusal } from '../../testing/objects.ts';
 import { RawClient } from '../../testing/raw-client.ts';
 

@@ -16,7 +16,7 @@ import {
 import type { JsonMap } from '@wherry/apimachinery';
 import { createCa, issue } from '@wherry/pki';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { configMap, deployment, pod, refusal, service } from '../../testing/objects.ts';
 import { RawClient } from '../../testing/raw-client.ts';
 import { patching, WebhookServer, type AdmissionRequestBody } from '../../testing/webhook-server.ts';

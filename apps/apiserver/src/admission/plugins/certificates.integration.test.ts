@@ -7,7 +7,7 @@ import {
 import { RestClient } from '@wherry/client';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { refusal } from '../../testing/objects.ts';
 
 const signerName = 'example.com/robots';

@@ -15,7 +15,7 @@ import {
   type PersistentVolumeClaim,
 } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { pod, refusal, service } from '../../testing/objects.ts';
 import { selectAdmissionPlugins } from '../plugins.ts';
 

@@ -1,6 +1,6 @@
 import { configMaps, pods, secrets, serviceAccounts, type Pod, type ServiceAccount } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { pod, refusal } from '../../testing/objects.ts';
 
 let cluster: TestApiserver;

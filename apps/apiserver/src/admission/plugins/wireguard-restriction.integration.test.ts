@@ -2,8 +2,8 @@ import { clusterRoleBindings, clusterRoles, nodes } from '@wherry/api';
 import { wireguard } from '@wherry/api/wireguard';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 
 const merge = { type: 'merge' } as const;
 const group = 'system:bootstrappers:kubeadm:default-node-token';

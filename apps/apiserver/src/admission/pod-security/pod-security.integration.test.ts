@@ -1,6 +1,6 @@
 import { deployments, namespaces, pods, type Namespace, type Pod, type PodSpec } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { AuditLog } from '../../testing/audit-log.ts';
 import { deployment, pod, refusal } from '../../testing/objects.ts';
 import { podSecurityViolations } from './policy.ts';

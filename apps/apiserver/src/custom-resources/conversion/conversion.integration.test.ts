@@ -7,8 +7,8 @@ import {
 import type { JsonMap, KubeObject } from '@wherry/apimachinery';
 import { customResource, type ResourceClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { refusal, take } from '../../testing/objects.ts';
 import { WebhookServer, type AdmissionRequestBody } from '../../testing/webhook-server.ts';
 

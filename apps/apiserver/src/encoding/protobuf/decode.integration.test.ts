@@ -2,8 +2,8 @@ import { configMaps, Deployment, JSONSchemaProps, type ConfigMap } from '@wherry
 import { decode } from '@wherry/apimachinery';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cases } from '../../../../../test/harness/cases.ts';
-import { startTestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { cases } from '@wherry/harness/cases';
+import { startTestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { refusal } from '../../testing/objects.ts';
 import { decodeProtobufMessage } from './decode.ts';
 import { encodeProtobufMessage } from './encode.ts';

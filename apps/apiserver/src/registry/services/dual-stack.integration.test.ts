@@ -1,7 +1,7 @@
 import { endpointSlices, ipAddresses, serviceCidrs, services } from '@wherry/api';
 import { openMemoryStore } from '@wherry/store';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { refusal, service } from '../../testing/objects.ts';
 
 const inDefault = { namespace: 'default' };

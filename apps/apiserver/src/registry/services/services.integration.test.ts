@@ -1,6 +1,6 @@
 import { endpointSlices, endpoints, serviceCidrs, services, type Service } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { refusal, service } from '../../testing/objects.ts';
 import { parseServiceRanges, pickFreeOffset, staticBandSize } from './ip-range.ts';
 

@@ -15,8 +15,8 @@ import { RestClient } from '@wherry/client';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import { openMemoryStore } from '@wherry/store';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { refusal, service } from '../../testing/objects.ts';
 
 let cluster: TestApiserver;

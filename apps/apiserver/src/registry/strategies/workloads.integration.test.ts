@@ -12,7 +12,7 @@ import {
 } from '@wherry/api';
 import { isInvalid } from '@wherry/apimachinery';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { refusal } from '../../testing/objects.ts';
 
 let cluster: TestApiserver;

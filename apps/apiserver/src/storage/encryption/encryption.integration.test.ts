@@ -6,8 +6,8 @@ import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { openMemoryStore, openStore, type Storage } from '@wherry/store';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { configMap, refusal, summary, take } from '../../testing/objects.ts';
 import { openEncryption } from './open-encryption.ts';
 

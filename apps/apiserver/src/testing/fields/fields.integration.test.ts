@@ -2,7 +2,7 @@ import { apiVersionOf, resources, type Resource } from '@wherry/api';
 import { unsupportedFields, unsupportedVolumeTypes } from '@wherry/api/validation';
 import { clone, mergePatch } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { refusal } from '../objects.ts';
 import { examplesOf, problemsOf, repositoryFile, warningsOf } from './check-table.ts';
 import { csiTables } from './csi.ts';

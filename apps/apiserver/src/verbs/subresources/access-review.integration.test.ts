@@ -1,7 +1,7 @@
 import { clusterRoleBindings, clusterRoles } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { refusal } from '../../testing/objects.ts';
 
 let cluster: TestApiserver;

@@ -1,7 +1,7 @@
 import { getCondition, podDisruptionBudgets, pods, type Pod, type PodDisruptionBudget } from '@wherry/api';
 import type { StatusError } from '@wherry/apimachinery';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { pod, refusal } from '../../testing/objects.ts';
 import { matchingBudgets, decrementBudget } from './disruption.ts';
 

@@ -1,7 +1,7 @@
 import { declaredNodeFeatures, nodes, pods, replicationControllers, statefulSets, type Pod } from '@wherry/api';
 import { isNotFound } from '@wherry/apimachinery';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { pod, refusal } from '../../testing/objects.ts';
 
 let cluster: TestApiserver;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { PictureModel } from '../model/picture-model.ts';
 import { start, timeAt } from '../model/testing.ts';
 import { followCluster, type Cluster } from './follow-cluster.ts';

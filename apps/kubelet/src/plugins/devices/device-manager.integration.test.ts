@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Pod } from '@wherry/api';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { damageCases, damages } from '../../../../../test/harness/file-damage.ts';
+import { damageCases, damages } from '@wherry/harness/file-damage';
 import { emptyResponse } from '../../testing/devices.ts';
 import { DeviceManager, type DeviceUse } from './device-manager.ts';
 import { type DevicePlugin, DevicesPendingError } from './device-plugin.ts';

@@ -9,7 +9,7 @@ import { runProgram } from '@wherry/basics';
 import { GrpcClient, GrpcServer, type Handlers } from '@wherry/grpc';
 import { type Device, devicePluginService, deviceRegistrationService } from '@wherry/kubelet-plugins/devices';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { connectPlugin } from './connect-plugin.ts';
 import { DeviceManager } from './device-manager.ts';
 import { listenForDevicePlugins } from './kubelet-socket.ts';

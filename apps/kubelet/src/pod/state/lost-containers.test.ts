@@ -1,7 +1,7 @@
 import type { Container } from '@wherry/api';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { cases } from '../../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import { SimulatedPod } from '../../testing/simulated-pod.ts';
 import { reportedStatus } from './pod-properties.ts';
 

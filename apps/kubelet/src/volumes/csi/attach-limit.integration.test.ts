@@ -1,6 +1,6 @@
 import { csiDrivers, csiNodes } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { CsiScene, driverName } from '../../testing/csi-scene.ts';
 import { isLimitExceeded } from './attach-limit.ts';
 import type { PodVolume } from './pod-volume.ts';

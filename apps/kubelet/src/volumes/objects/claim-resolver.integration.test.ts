@@ -14,8 +14,8 @@ import {
 import { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually, until } from '../../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually, until } from '@wherry/harness/wait';
 import { ClaimResolver } from './claim-resolver.ts';
 import { LocalPathCleaner } from '../disk/local-path.ts';
 import { VolumeRecords } from '../disk/volume-records.ts';

@@ -5,7 +5,7 @@ import { nodes, pods, serviceAccounts, type Pod } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { volumeFiles } from '../../testing/volumes.ts';
 import { writeVolumeFiles } from '../disk/atomic-writer.ts';
 import { parseExpiryMs, ServiceAccountTokens, tokenRenewalTimeMs } from './tokens.ts';

@@ -1,6 +1,6 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { expect, test } from 'vitest';
-import { smallGatewayDefinitions } from '../../../../../test/harness/control-plane/gateway-definitions.ts';
+import { smallGatewayDefinitions } from '@wherry/harness/control-plane/gateway-definitions';
 import { planDefinitions } from './definition-plan.ts';
 
 const policy = { kind: 'ValidatingAdmissionPolicy', metadata: { name: 'safe-upgrades.gateway.networking.k8s.io' } };

@@ -11,8 +11,8 @@ import {
   gatewayDefinitionsManifest,
   smallGatewayDefinitions,
   toManifest,
-} from '../../../../../test/harness/control-plane/gateway-definitions.ts';
-import { type Cluster, startCluster } from '../../../../../test/harness/control-plane/simulated-cluster.ts';
+} from '@wherry/harness/control-plane/gateway-definitions';
+import { type Cluster, startCluster } from '@wherry/harness/control-plane/simulated-cluster';
 import { Progress } from '../../host/progress.ts';
 import { runCommand } from '../../testing/run-command.ts';
 import { readAddOnRecords } from '../add-on-record.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { damageCases, damages } from '../../../../../test/harness/file-damage.ts';
+import { damageCases, damages } from '@wherry/harness/file-damage';
 import { clusterPaths } from '../../host/paths.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { recordImage, wantedImages } from './image-record.ts';

@@ -6,7 +6,7 @@ import { configMaps, nodes, secrets } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { createCa, ensureClusterPki, ensureEtcdPki } from '@wherry/pki';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Cluster, startCluster } from '../../../../../test/harness/control-plane/simulated-cluster.ts';
+import { type Cluster, startCluster } from '@wherry/harness/control-plane/simulated-cluster';
 import { evaluateClocks } from '../../checks/host/evaluate-host.ts';
 import type { ClockDifference } from '../../host/clock.ts';
 import { ensureBootstrapObjects } from './bootstrap-objects.ts';

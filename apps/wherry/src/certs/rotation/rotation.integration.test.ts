@@ -5,7 +5,7 @@ import { configMaps } from '@wherry/api';
 import { createCa, writeKeyPair } from '@wherry/pki';
 import { findLostKeys } from '@wherry/pki/cluster-keys';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Cluster, startCluster } from '../../../../../test/harness/control-plane/simulated-cluster.ts';
+import { type Cluster, startCluster } from '@wherry/harness/control-plane/simulated-cluster';
 import { clusterPaths } from '../../host/paths.ts';
 import { findUnfinishedKeyFiles, writeKeyFiles } from './key-journal.ts';
 import { createKeys, ensureExchangeKey, findNewKeys, sealKeys } from './new-keys.ts';

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { maintenanceService } from '@wherry/store/etcd-proto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestEtcd, type TestEtcd } from '../../../../../test/harness/control-plane/etcd-fixture.ts';
+import { startTestEtcd, type TestEtcd } from '@wherry/harness/control-plane/etcd-fixture';
 import { EtcdClient, formatMemberId } from '../../store/etcd-client.ts';
 import { verifiedSnapshot, writePrivateFile } from '../../store/read-store.ts';
 import { type CommandResult, runCommand } from '../../testing/run-command.ts';

@@ -1,7 +1,7 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { diagnose, explainAccess, type Finding, type Snapshot } from '@wherry/diagnosis';
 import { describe, expect, test } from 'vitest';
-import { hostileTexts, paste, shells } from '../../../../../test/harness/shells.ts';
+import { hostileTexts, paste, shells } from '@wherry/harness/shells';
 import { formatFindings } from './format-findings.ts';
 
 const namespace = 'shop';

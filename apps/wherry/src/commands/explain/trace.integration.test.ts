@@ -16,7 +16,7 @@ import {
 } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Cluster, startCluster } from '../../../../../test/harness/control-plane/simulated-cluster.ts';
+import { type Cluster, startCluster } from '@wherry/harness/control-plane/simulated-cluster';
 import { runCommand, type CommandResult } from '../../testing/run-command.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 

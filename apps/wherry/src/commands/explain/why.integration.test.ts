@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster, type Cluster } from '../../../../../test/harness/control-plane/simulated-cluster.ts';
+import { startCluster, type Cluster } from '@wherry/harness/control-plane/simulated-cluster';
 import { runCommand } from '../../testing/run-command.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 

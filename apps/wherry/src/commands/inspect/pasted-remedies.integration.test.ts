@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { hostileTexts, paste, shells } from '../../../../../test/harness/shells.ts';
+import { hostileTexts, paste, shells } from '@wherry/harness/shells';
 import { runCisBenchmark } from '../../checks/cis/benchmark.ts';
 import type { CisFacts } from '../../checks/cis/facts.ts';
 import type { HostFacts } from '../../checks/facts/host-facts.ts';

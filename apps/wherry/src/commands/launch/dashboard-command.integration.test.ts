@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Cluster, startCluster } from '../../../../../test/harness/control-plane/simulated-cluster.ts';
+import { type Cluster, startCluster } from '@wherry/harness/control-plane/simulated-cluster';
 import { runCommand } from '../../testing/run-command.ts';
 import { startDashboard } from './start-dashboard.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { programPath } from '@wherry/bundle/program-path';
 import { afterAll, expect, test } from 'vitest';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { runCommand } from '../../testing/run-command.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 

@@ -14,7 +14,7 @@ import {
   readKeyPair,
 } from '@wherry/pki';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { type Cluster, startCluster } from '../../../../../test/harness/control-plane/simulated-cluster.ts';
+import { type Cluster, startCluster } from '@wherry/harness/control-plane/simulated-cluster';
 import { ensureBootstrapObjects } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { certificateUser, writeKubeconfig, writeKubeconfigs } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, wri
 import { join } from 'node:path';
 import { deployFilePath } from '@wherry/bundle/program-path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { damageCases, damages, readTree } from '../../../../../test/harness/file-damage.ts';
+import { damageCases, damages, readTree } from '@wherry/harness/file-damage';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import type { Component, Host } from '../../config/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';

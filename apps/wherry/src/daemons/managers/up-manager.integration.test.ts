@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import type { Component } from '../../config/host.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { readHost } from '../../host/host.ts';

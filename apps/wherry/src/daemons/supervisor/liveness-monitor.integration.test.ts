@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { hangs, startHangingDaemon } from '../../../../../test/harness/hanging-daemon.ts';
+import { hangs, startHangingDaemon } from '@wherry/harness/hanging-daemon';
 import { LivenessMonitor } from './liveness-monitor.ts';
 
 /** Checks a daemon with a simulated clock. Returns the seconds until it counts as hanging, if it does within an hour. */

@@ -3,9 +3,9 @@ import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 
 import { join } from 'node:path';
 import { programPath } from '@wherry/bundle/program-path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { damageCases, damages } from '../../../../../test/harness/file-damage.ts';
-import { freePort } from '../../../../../test/harness/free-port.ts';
-import { eventually, until } from '../../../../../test/harness/wait.ts';
+import { damageCases, damages } from '@wherry/harness/file-damage';
+import { freePort } from '@wherry/harness/free-port';
+import { eventually, until } from '@wherry/harness/wait';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { commandLineOf } from '../../host/processes/proc.ts';
 import { supervisorCommandLine } from '../../host/processes/processes.ts';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { commandLineOf, hasEnded, waitUntilLoaded } from './proc.ts';
 
 test('a new process has its command line after the wait, and an ended one is not waited for', async () => {

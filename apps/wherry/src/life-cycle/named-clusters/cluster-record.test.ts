@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { damageCases, damages } from '../../../../../test/harness/file-damage.ts';
+import { damageCases, damages } from '@wherry/harness/file-damage';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { writeHost } from '../../host/host.ts';
 import { pathsOnDisk } from '../../host/paths.ts';

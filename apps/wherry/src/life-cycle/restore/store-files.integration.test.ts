@@ -16,7 +16,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readStoppedMember, readStoredMembers, restoreStore } from '@wherry/store/backup';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { startTestEtcd, type TestEtcd } from '../../../../../test/harness/control-plane/etcd-fixture.ts';
+import { startTestEtcd, type TestEtcd } from '@wherry/harness/control-plane/etcd-fixture';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import type { Host } from '../../config/host.ts';
 import { countControlPlanes, writeHost } from '../../host/host.ts';

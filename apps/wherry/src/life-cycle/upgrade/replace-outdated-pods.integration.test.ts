@@ -1,8 +1,8 @@
 import { endpoints, type Pod, pods } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { replaceOutdatedPods } from './replace-outdated-pods.ts';
 
 const namespace = 'kube-system';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestEtcd, type TestEtcd } from '../../../../../test/harness/control-plane/etcd-fixture.ts';
+import { startTestEtcd, type TestEtcd } from '@wherry/harness/control-plane/etcd-fixture';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { writeUpSettings } from '../../host/single-host.ts';

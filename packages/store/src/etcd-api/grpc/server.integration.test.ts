@@ -4,7 +4,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { credentials, status } from '@grpc/grpc-js';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { eventually } from '../../../../../test/harness/wait.ts';
+import { eventually } from '@wherry/harness/wait';
 import { kvService, putRequest, putResponse, watchService } from '../../etcd-proto/index.ts';
 import { type Certificates, makeCertificates } from '../../testing/certificates.ts';
 import { startApi } from '../../testing/etcd-api.ts';

@@ -2,10 +2,7 @@ import { configMaps, leases, nodes, pods, secrets, type Node, type Pod } from '@
 import type { KubeObject } from '@wherry/apimachinery';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import {
-  startTestApiserver,
-  type TestApiserver,
-} from '../../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { configMap, pod, refusal } from '../../../testing/objects.ts';
 
 let cluster: TestApiserver;

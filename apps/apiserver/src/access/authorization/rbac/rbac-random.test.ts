@@ -1,7 +1,7 @@
 import type { ClusterRole, ClusterRoleBinding, PolicyRule, Role, RoleBinding, Subject } from '@wherry/api';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cases } from '../../../../../../test/harness/cases.ts';
+import { cases } from '@wherry/harness/cases';
 import type { User } from '../../../request/context.ts';
 import type { AuthorizationAttributes } from '../authorizer.ts';
 import { isAllowedByRbac, type RbacObjects } from './plain-evaluator.test-support.ts';

@@ -54,7 +54,7 @@ beforeAll(async () => {
 afterAll(() => hosts?.[Symbol.asyncDispose]());
 
 test('the command must be a program that only root can change', async () => {
-  const script = /#!\/bin\/sh\n[^`]*/.exec(readFileSync(`${checkoutRoot}docs/volume-backups.md`, 'utf8'))![0];
+  const script = /#!\/bin\/sh\n[^`]*/.exec(readFileSync(`${checkoutRoot}docs/backup-and-restore.md`, 'utf8'))![0];
   writeFileSync(
     plane.virtual.pathOf('/etc/wherry/copy-backup'),
     script.replace(/sftp:\S+/, `${hosts.folder}/elsewhere`),

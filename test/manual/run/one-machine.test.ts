@@ -28,6 +28,7 @@ const pages: [page: string, includes?: PageOptions['includes']][] = [
   ['docs/cis.md'],
   ['docs/dashboard.md'],
   ['docs/operations.md'],
+  ['docs/backup-and-restore.md'],
   ['docs/certificates-and-addresses.md'],
   ['docs/users.md'],
   ['docs/vertical-autoscaling.md'],

@@ -23,7 +23,9 @@ describe('docs/compose.md', () => {
       ...here.environment,
       ...Object.fromEntries(variables.map((line) => line.split(/=(.*)/s).slice(0, 2))),
     };
-    await runPage(join(checkoutRoot, 'docs/compose.md'), { reader: () => ({ ...here, environment }), waitMs });
+    // The suite installs Debian's program, so this reader follows the page's note for Debian 12.
+    const type = (text: string): string => text.replaceAll('docker compose ', 'docker-compose ');
+    await runPage(join(checkoutRoot, 'docs/compose.md'), { reader: () => ({ ...here, environment, type }), waitMs });
     expect(await host.left()).toEqual([]);
   });
 });

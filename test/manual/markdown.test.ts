@@ -6,8 +6,31 @@ const page = (...lines: string[]) => parsePage(lines.join('\n'));
 test('a text block directly after commands is their output', () => {
   const { blocks } = page('# A', '```sh', 'echo a', '```', '', '```text', 'a', '```');
   expect(blocks).toEqual([
-    { line: 2, language: 'sh', text: 'echo a', mark: { kind: 'run' }, section: 'A', output: 'a' },
+    {
+      line: 2,
+      language: 'sh',
+      text: 'echo a',
+      mark: { kind: 'run' },
+      section: 'A',
+      output: { shown: 'a', pattern: 'a', line: 6, lastLine: 8 },
+    },
   ]);
+});
+
+test('a comment after the output has its pattern, and is not prose', () => {
+  const { blocks, prose } = page(
+    '```sh',
+    'x',
+    '```',
+    '```text',
+    'a1',
+    '```',
+    '<!-- pattern, show 8 lines',
+    'a...',
+    '-->',
+  );
+  expect(blocks[0]?.output).toEqual({ shown: 'a1', pattern: 'a...', maxLines: 8, line: 4, lastLine: 9 });
+  expect(prose).toEqual([]);
 });
 
 test('a text block after prose or after another language is not output', () => {
@@ -51,7 +74,7 @@ test('a comment directly before a block sets how it is run, only for this block'
     { kind: 'other-terminal' },
     { kind: 'run' },
   ]);
-  expect(blocks.at(-1)).toMatchObject({ text: 'd', shownElsewhere: ['e', 'f'] });
+  expect(blocks.at(-1)).toMatchObject({ text: 'd', shownElsewhere: [{ shown: 'e' }, { shown: 'f' }] });
 });
 
 test('a block can have several comments', () => {

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { runPage } from '../harness/pages/run-page.ts';
 
 const repeat = '<!-- repeat until it matches -->';
@@ -22,6 +22,28 @@ function run(lines: readonly string[], waitMs = 30_000): Promise<void> {
 test('a marked block is repeated until its exit code and its output match', async () => {
   await run([repeat, ...countingBlock, '```text', '4', '```']);
   expect(readFileSync(join(cwd, 'runs'), 'utf8')).toHaveLength(4);
+});
+
+test('a run must match the pattern, and replaces the shown output only with UPDATE_GOLDEN=1', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const page = (shown: string) => [
+    '```sh',
+    'echo pod-2',
+    '```',
+    '```text',
+    shown,
+    '```',
+    '<!-- pattern',
+    'pod-...',
+    '-->',
+  ];
+  const written = () => readFileSync(join(cwd, 'page.md'), 'utf8').split('\n');
+  vi.stubEnv('UPDATE_GOLDEN', undefined);
+  await run(page('pod-1'));
+  expect(written()).toEqual(page('pod-1'));
+  vi.stubEnv('UPDATE_GOLDEN', '1');
+  await run(page('pod-1'));
+  expect(written()).toEqual(page('pod-2'));
 });
 
 test('a block without the mark runs only once', async () => {

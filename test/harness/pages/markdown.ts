@@ -22,16 +22,29 @@ export interface Block {
   readonly delayMs?: number;
   /** The heading above the block. */
   readonly section: string;
-  /** The expected output, from the text block directly after it. */
-  readonly output?: string;
+  /** The text block directly after the commands. */
+  readonly output?: Output;
   /** Text that another terminal must have printed after this block. */
-  readonly shownElsewhere?: readonly string[];
+  readonly shownElsewhere?: readonly Output[];
+}
+
+/** A text block with the output of commands. */
+export interface Output {
+  /** The text that readers see. */
+  readonly shown: string;
+  /** The text that a run must match (shown-output.ts): the comment `<!-- pattern` after the block, or else `shown`. */
+  readonly pattern: string;
+  /** The length to which a recording is cut, from a comment that begins with `<!-- pattern, show 8 lines`. */
+  readonly maxLines: number | undefined;
+  /** Line numbers of the opening fence, and of the end of the block or its comment. */
+  readonly line: number;
+  readonly lastLine: number;
 }
 
 export interface Page {
   readonly titles: readonly string[];
   readonly blocks: readonly Block[];
-  /** All lines outside of code blocks. */
+  /** All lines outside of code blocks and patterns. */
   readonly prose: readonly { readonly line: number; readonly text: string }[];
 }
 
@@ -42,6 +55,7 @@ const otherTerminal = '<!-- in another terminal -->';
 const shownThere = '<!-- the other terminal shows -->';
 const repeats = '<!-- repeat until it matches -->';
 const later = /^<!-- (\d+) seconds later -->$/;
+const patternStart = /^<!-- pattern(?:, show (\d+) lines)?$/;
 
 /** Whether a comment is one of those that set how a block runs. */
 export function isMark(comment: string): boolean {
@@ -58,7 +72,7 @@ export function parsePage(source: string): Page {
   let last: 'block' | 'prose' = 'prose';
   for (let at = 0; at < lines.length; at++) {
     const text = lines[at] ?? '';
-    const fence = /^(\s*)```(\S*)\s*$/.exec(text);
+    const fence = /^\s*```(\S*)\s*$/.exec(text);
     if (fence === null) {
       const title = /^#+ (.*)$/.exec(text)?.[1];
       if (title !== undefined) titles.push(title);
@@ -68,24 +82,51 @@ export function parsePage(source: string): Page {
       if (comments.length === 0) last = 'prose';
       continue;
     }
-    const [, indent = '', language = ''] = fence;
-    const end = lines.findIndex((line, index) => index > at && line.trim() === '```');
-    if (end < 0) throw new Error(`line ${at + 1}: the fence is never closed`);
-    const content = lines
-      .slice(at + 1, end)
-      .map((line) => (line.startsWith(indent) ? line.slice(indent.length) : line))
-      .join('\n');
+    const language = fence[1] ?? '';
     const before = blocks.at(-1);
-    if (language === 'text' && comments.includes(shownThere) && before !== undefined)
-      blocks[blocks.length - 1] = { ...before, shownElsewhere: [...(before.shownElsewhere ?? []), content] };
-    else if (language === 'text' && last === 'block' && before?.language === 'sh')
-      blocks[blocks.length - 1] = { ...before, output: content };
-    else blocks.push({ line: at + 1, language, text: content, ...marksOf(comments), section: titles.at(-1) ?? '' });
+    const isElsewhere = comments.includes(shownThere);
+    if (language === 'text' && before?.language === 'sh' && (isElsewhere || last === 'block')) {
+      const output = readOutput(lines, at);
+      const added = isElsewhere ? { shownElsewhere: [...(before.shownElsewhere ?? []), output] } : { output };
+      blocks[blocks.length - 1] = { ...before, ...added };
+      at = output.lastLine - 1;
+    } else {
+      const { content, end } = readEnclosed(lines, at, 'fence');
+      blocks.push({ line: at + 1, language, text: content, ...marksOf(comments), section: titles.at(-1) ?? '' });
+      at = end;
+    }
     last = 'block';
     comments = [];
-    at = end;
   }
   return { titles, blocks, prose };
+}
+
+function readOutput(lines: readonly string[], start: number): Output {
+  const shown = readEnclosed(lines, start, 'fence');
+  const comment = patternStart.exec(lines[shown.end + 1]?.trim() ?? '');
+  const pattern = comment === null ? shown : readEnclosed(lines, shown.end + 1, 'comment');
+  const maxLines = comment?.[1] === undefined ? undefined : Number(comment[1]);
+  return { shown: shown.content, pattern: pattern.content, maxLines, line: start + 1, lastLine: pattern.end + 1 };
+}
+
+/** Returns the content of the fence or comment that opens at an index, and the index at which it closes. */
+function readEnclosed(
+  lines: readonly string[],
+  start: number,
+  kind: 'fence' | 'comment',
+): { content: string; end: number } {
+  const closing = kind === 'fence' ? '```' : '-->';
+  const end = lines.findIndex((line, index) => index > start && line.trim() === closing);
+  if (end < 0) throw new Error(`line ${start + 1}: the ${kind} is never closed`);
+  const indent = indentOf(lines[start] ?? '');
+  const inside = lines
+    .slice(start + 1, end)
+    .map((line) => (line.startsWith(indent) ? line.slice(indent.length) : line));
+  return { content: inside.join('\n'), end };
+}
+
+export function indentOf(line: string): string {
+  return line.slice(0, line.length - line.trimStart().length);
 }
 
 function marksOf(comments: readonly string[]): Pick<Block, 'mark' | 'repeats' | 'delayMs'> {

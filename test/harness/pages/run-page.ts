@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { retry } from '@wherry/basics';
-import { type Block, parsePage } from './markdown.ts';
+import { type Block, type Output, parsePage } from './markdown.ts';
+import { type Recording, recordIfAsked } from './record-output.ts';
 import { PageShell, type Reader } from './shell.ts';
 import { missingLine } from './shown-output.ts';
 
@@ -21,7 +22,10 @@ export interface PageOptions {
   waitMs?: number;
 }
 
-/** Runs the commands of a page, block by block. Throws at the first block without the expected result. */
+/**
+ * Runs the commands of a page, block by block. Throws at the first block without the expected result.
+ * With UPDATE_GOLDEN=1, a page that passes gets the output of this run.
+ */
 export async function runPage(file: string, options: PageOptions): Promise<void> {
   const { blocks } = parsePage(readFileSync(file, 'utf8'));
   const dir = mkdtempSync(join(tmpdir(), 'wherry-docs-'));
@@ -33,48 +37,57 @@ export async function runPage(file: string, options: PageOptions): Promise<void>
     shells.set(name, shell);
     return shell;
   };
+  const recordings: Recording[] = [];
   try {
     for (const block of blocks) {
       if (block.language !== 'sh' || block.mark.kind === 'not-run') continue;
       if (options.includes?.(block) === false) continue;
-      await runBlock(`${file}:${block.line}`, block, shellOf(block), options.waitMs ?? defaultWaitMs);
+      const where = `${file}:${block.line}:\n${block.text}`;
+      recordings.push(...(await runBlock(where, block, shellOf(block), options.waitMs ?? defaultWaitMs)));
     }
+    recordIfAsked(file, recordings);
   } finally {
     for (const shell of shells.values()) shell.end();
     rmSync(dir, { recursive: true, force: true });
   }
 }
 
-async function runBlock(where: string, block: Block, shell: PageShell, waitMs: number): Promise<void> {
-  const check = (findProblem: () => Promise<string | undefined>, timeoutMs: number): Promise<void> => {
-    const attempt = async (): Promise<void> => {
-      const problem = await findProblem();
-      if (problem !== undefined) throw new Error(`${where}:\n${block.text}\n--- ${problem}`);
-    };
-    return retry(attempt, { timeoutMs, intervalMs: pollMs });
-  };
+/** @param where the beginning of error messages */
+async function runBlock(where: string, block: Block, shell: PageShell, waitMs: number): Promise<Recording[]> {
+  const recordings: Recording[] = [];
   await sleep(block.delayMs ?? 0);
   if (block.mark.kind === 'other-terminal') shell.start(block.text);
-  else await check(() => problemOfCommands(block, shell), block.repeats ? waitMs : 0);
-  for (const shown of block.shownElsewhere ?? [])
-    await check(async () => problemOfOtherTerminals(shown, shell), waitMs);
+  else {
+    const timeoutMs = block.repeats ? waitMs : 0;
+    const printed = await retry(() => runCommands(where, block, shell), { timeoutMs, intervalMs: pollMs });
+    if (block.output !== undefined) recordings.push({ output: block.output, printed });
+  }
+  for (const output of block.shownElsewhere ?? []) {
+    const read = (): string => readOtherTerminal(where, output, shell);
+    recordings.push({ output, printed: await retry(read, { timeoutMs: waitMs, intervalMs: pollMs }) });
+  }
+  return recordings;
 }
 
-/** Runs the commands once. Returns how their result differs from the page. */
-async function problemOfCommands(
-  { mark, text, output, repeats }: Block,
-  shell: PageShell,
-): Promise<string | undefined> {
+/** Runs the commands once, and returns their output. Throws if their result differs from the page. */
+async function runCommands(where: string, { mark, text, output, repeats }: Block, shell: PageShell): Promise<string> {
   const wanted = mark.kind === 'exits' ? mark.code : 0;
   const { code, printed } = await shell.run(text, wanted !== 0 || repeats === true, blockTimeoutMs);
-  if (code !== wanted) return `ended with ${code}, not ${wanted}\n--- printed\n${printed}`;
-  const missing = output === undefined ? undefined : missingLine(output, printed);
-  return missing === undefined ? undefined : `the output lacks a text of the page: ${missing}\n--- printed\n${printed}`;
+  if (code !== wanted) throw mismatch(where, `ended with ${code}, not ${wanted}`, printed);
+  const missing = output === undefined ? undefined : missingLine(output.pattern, printed);
+  if (missing !== undefined) throw mismatch(where, `the output lacks a text of the page: ${missing}`, printed);
+  return printed;
 }
 
-function problemOfOtherTerminals(shown: string, shell: PageShell): string | undefined {
-  const printed = shell.printedElsewhere();
-  const missing = printed.map((one) => missingLine(shown, one));
-  if (missing.includes(undefined)) return undefined;
-  return `the other terminals lack a text of the page: ${missing.join(' | ')}\n--- printed\n${printed.join('\n---\n')}`;
+/** Returns the output of the terminal that matches the pattern. Throws if none does. */
+function readOtherTerminal(where: string, { pattern }: Output, shell: PageShell): string {
+  const terminals = shell.printedElsewhere();
+  const found = terminals.find((printed) => missingLine(pattern, printed) === undefined);
+  if (found !== undefined) return found;
+  const missing = terminals.map((printed) => missingLine(pattern, printed)).join(' | ');
+  throw mismatch(where, `the other terminals lack a text of the page: ${missing}`, terminals.join('\n---\n'));
+}
+
+function mismatch(where: string, problem: string, printed: string): Error {
+  return new Error(`${where}\n--- ${problem}\n--- printed\n${printed}`);
 }

@@ -1,24 +1,37 @@
+/** The indexes of the printed lines that the lines of a pattern match, or the first of those that matches none. */
+type Match = { readonly matched: readonly number[] } | { readonly missing: string };
+
 /**
- * Compares the output of commands with that in a page. In the page, `...` stands for any text within a line, or for any
+ * Compares the output of commands with a pattern. In the pattern, `...` stands for any text within a line, or for any
  * number of lines if it is a line of its own. Several spaces equal one, because the width of columns varies.
- * @returns undefined if they match, otherwise the first line of the page that was not printed
  */
-export function missingLine(shown: string, printed: string): string | undefined {
-  const want = linesOf(shown);
+export function matchOutput(pattern: string, printed: string): Match {
   const have = linesOf(printed);
-  // `reached` contains the possible numbers of lines of `have` that the previous lines of `want` match.
-  let reached = new Set([0]);
-  for (const line of want) {
-    const next = new Set<number>();
-    if (line === '...') for (let at = Math.min(...reached); at <= have.length; at++) next.add(at);
-    else {
-      const pattern = patternOf(line);
-      for (const at of reached) if (at < have.length && pattern.test(have[at] ?? '')) next.add(at + 1);
+  // Each key is a number of printed lines that the pattern so far can consume. Its value has the lines matched on the way.
+  let reached = new Map<number, readonly number[]>([[0, []]]);
+  for (const line of linesOf(pattern)) {
+    const next = new Map<number, readonly number[]>();
+    const expression = expressionOf(line);
+    for (const [at, matched] of reached) {
+      if (line === '...') {
+        for (let end = at; end <= have.length; end++) next.set(end, matched);
+        // The keys ascend, so the first one has covered all others.
+        break;
+      }
+      const candidate = have[at];
+      if (candidate !== undefined && expression.test(candidate)) next.set(at + 1, [...matched, at]);
     }
-    if (next.size === 0) return line;
+    if (next.size === 0) return { missing: line };
     reached = next;
   }
-  return reached.has(have.length) ? undefined : '(end of output)';
+  const matched = reached.get(have.length);
+  return matched === undefined ? { missing: '(end of output)' } : { matched };
+}
+
+/** Returns the first line of the pattern that was not printed, or undefined if the output matches. */
+export function missingLine(pattern: string, printed: string): string | undefined {
+  const match = matchOutput(pattern, printed);
+  return 'missing' in match ? match.missing : undefined;
 }
 
 function linesOf(text: string): string[] {
@@ -27,7 +40,7 @@ function linesOf(text: string): string[] {
   return lines;
 }
 
-function patternOf(line: string): RegExp {
+function expressionOf(line: string): RegExp {
   const parts = line.split(/\.{3}(?!\.)/).map((part) => part.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   return new RegExp(`^${parts.join('.*')}$`);
 }

@@ -87,8 +87,10 @@ describeReleased('commands from the documents of a released version, on a standa
 
   test.each(pages)('$page does what it says', { timeout: timeoutMs }, async ({ page, sections, before }) => {
     if (before !== undefined) await run(before);
-    const includes = ({ section, text, output = '' }: Block): boolean =>
-      sections?.includes(section) !== false && !host.test(text + output) && text.trim() !== afterDockerKill;
+    const includes = ({ section, text, output }: Block): boolean =>
+      sections?.includes(section) !== false &&
+      !host.test(text + (output?.pattern ?? '')) &&
+      text.trim() !== afterDockerKill;
     await runPage(files.path(page), { reader: () => reader, includes });
   });
 });

@@ -2,10 +2,12 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { configMaps, namespaces, pods, secrets, serviceAccounts } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
-import { expect, test } from 'vitest';
+import { assert, expect, test } from 'vitest';
 import { peakBytes } from '../../harness/usage.ts';
 import { ControlPlaneProcesses } from '../control-plane-processes.ts';
 import { parsePage } from '../../harness/pages/markdown.ts';
+import { type Recording, recordIfAsked } from '../../harness/pages/record-output.ts';
+import { checkoutRoot } from '../../harness/programs.ts';
 import { missingLine } from '../../harness/pages/shown-output.ts';
 
 const heapMib = 512;
@@ -56,14 +58,19 @@ test('a store that was filled until it refused starts three times, and works aga
 
   // The controller-manager has never run, so it must win its election on the full store.
   await plane.startControllerManager();
-  const page = parsePage(readFileSync(new URL('../../../docs/full-store.md', import.meta.url), 'utf8'));
+  const file = `${checkoutRoot}docs/full-store.md`;
+  const page = parsePage(readFileSync(file, 'utf8'));
   const steps = page.blocks.filter(({ section }) => section === 'Make room');
   expect(steps).toHaveLength(2);
+  const recordings: Recording[] = [];
   for (const { text, output } of steps) {
+    assert.isDefined(output);
     const { code, printed } = await plane.run(text);
     expect(code, printed).toBe(0);
-    expect(missingLine(output!, printed), printed).toBeUndefined();
+    expect(missingLine(output.pattern, printed), printed).toBeUndefined();
+    recordings.push({ output, printed });
   }
+  recordIfAsked(file, recordings);
   expect(await plane.run('wherry etcd alarm list')).toEqual({ code: 0, printed: '' });
   expect((await plane.run('wherry etcd snapshot status wherry.backup')).printed).toMatch(/ 1[5-9]\d(\.\d+)? Mi?B/);
 });

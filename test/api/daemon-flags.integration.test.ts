@@ -9,18 +9,18 @@ import { checkStart as checkControllers } from '../../apps/controller-manager/sr
 import { flags as controllerFlags } from '../../apps/controller-manager/src/options.ts';
 import { proxyFlags } from '../../apps/kube-proxy/src/flags.ts';
 import { checkStart as checkProxy } from '../../apps/kube-proxy/src/shell/check-start.ts';
-import { checkStart as checkKubelet } from '../../apps/kubelet/src/start/check-start.ts';
 import { kubeletFlags } from '../../apps/kubelet/src/options.ts';
+import { checkStart as checkKubelet } from '../../apps/kubelet/src/start/check-start.ts';
 import { checkStart as checkScheduler } from '../../apps/scheduler/src/check-start.ts';
 import { readConfiguration } from '../../apps/scheduler/src/configuration/read-configuration.ts';
 import { flags as schedulerFlags } from '../../apps/scheduler/src/options.ts';
-import { hostDaemon } from '../../apps/wherry/src/daemons/host-daemons.ts';
 import { ensureControlPlaneCertificates } from '../../apps/wherry/src/certs/certificates.ts';
-import { writeKubeconfig, writeKubeconfigs } from '../../apps/wherry/src/host/kubeconfigs/kubeconfigs.ts';
-import { clusterPaths } from '../../apps/wherry/src/host/paths.ts';
-import { singleHost } from '../../apps/wherry/src/host/single-host.ts';
 import { defaultClusterConfiguration } from '../../apps/wherry/src/config/cluster-configuration.ts';
 import { type DaemonName, daemonNames } from '../../apps/wherry/src/config/extra-args.ts';
+import { hostDaemon } from '../../apps/wherry/src/daemons/host-daemons.ts';
+import { singleHost } from '../../apps/wherry/src/host/host.ts';
+import { writeKubeconfig, writeKubeconfigs } from '../../apps/wherry/src/host/kubeconfigs/kubeconfigs.ts';
+import { clusterPaths } from '../../apps/wherry/src/host/paths.ts';
 
 // The checks run in this process, because a process for each case would take minutes.
 const specs = {

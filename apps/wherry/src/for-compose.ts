@@ -6,7 +6,7 @@ export { ensureBootstrapObjects } from './certs/bootstrap/bootstrap-objects.ts';
 export { isNodeReady } from './checks/node-state.ts';
 export { defaultClusterConfiguration } from './config/cluster-configuration.ts';
 export { createKubeletLink } from './host/files/kubelet-link.ts';
-export { hasHadStore } from './host/host.ts';
+export { hasHadStore } from './host/store-folders.ts';
 export { writeKubeconfigs } from './host/kubeconfigs/kubeconfigs.ts';
 export { clusterPaths } from './host/paths.ts';
 export { hasEnded } from './host/processes/proc.ts';

@@ -59,14 +59,32 @@ test('a new host gets the cluster although one volume does not fit, and awaits t
   await sh(`wherry etcd snapshot status "$(ls ${usb}/wherry-*.backup | tail -n 1)"`);
 });
 
-test('backups without keys start in a new directory, and the apiserver notices when its disk is gone', async () => {
+test('backups without keys start in a new directory, and fail when its disk is gone', async () => {
   await sh(`wherry settings set backup.volumes=false backup.keys=false backup.directory=${usb}/store`);
-  await eventually(() => sh(`ls ${usb}/store/*.backup`));
-  await sh(`wherry stop apiserver; umount ${usb}; wherry restart apiserver`);
-  await eventually(() => sh('journalctl --unit=wherry-apiserver | grep "is gone"'));
+  await eventually(() => sh(`wherry maintain; wherry etcd snapshot status ${usb}/store/*.backup`));
+  expect(await sh(`! wherry restore ${usb}/store/*.backup`)).toContain('A snapshot has no keys');
+  expect(await sh(`umount ${usb}; ! wherry backup --scheduled`)).toContain('is gone');
   expect(await sh('! wherry status')).toContain(`${usb}/store is gone`);
   expect(await sh(`find ${usb} -type f`)).toBe('');
-  expect(await sh(`mount --bind $DISK ${usb}; wherry doctor || true`)).toMatch(/^backups +ok/m);
+  expect(await sh(`mount --bind $DISK ${usb}; wherry backup --scheduled; wherry doctor || true`)).toMatch(
+    /^backups +ok/m,
+  );
+});
+
+test('a directory from the API is used only after the owner has set it on the host', async () => {
+  const other = `${usb}/other`;
+  const contents = () => sh(`find ${other} -printf '%p %s %T@\\n'`);
+  await sh(
+    `wherry settings unset backup.directory; wherry settings set backup.retention=1; cp -r ${usb}/store ${other}`,
+  );
+  const before = await contents();
+  await sh(`wherry get configmap wherry-config -n kube-system -o yaml |
+    sed -E 's,^( +)retention: 1,&\\n\\1directory: ${other},' | wherry replace -f -`);
+  const printed = await sh('wherry settings apply; wherry maintain; wherry backup --scheduled');
+  expect(await contents()).toBe(before);
+  await sh(/If you chose that one, run: (.*)/.exec(printed)![1]!);
+  expect(await sh('wherry backup --scheduled')).toContain(other);
+  expect(await sh(`ls ${other} | wc -l`)).toBe('1\n');
 });
 
 test('no error keeps repeating in the journals', () => expectQuietJournals([host]));

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, realpathSync, renameSync } from 'node:fs';
+import { existsSync, globSync, mkdtempSync, realpathSync, renameSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readMountTable } from '@wherry/basics';
@@ -60,6 +60,11 @@ test('/var/lib/kubelet leads to the volumes of the running pods, which are share
   expect(readMountTable().filter(({ path }) => path.startsWith(folder))).toMatchObject([{ isShared: true }]);
   await upgraded.kubectl(['delete', 'pod', 'log-1', '--namespace=kept']);
   await eventually('the folder of the pod is removed', async () => !existsSync(folder));
+});
+
+test('host.json has replaced the older records', () => {
+  const records = globSync('/{etc/wherry,var/lib/wherry{,/copies}}/{host,settings,runtime}.json');
+  expect(records.toSorted()).toEqual(['/etc/wherry/host.json', '/var/lib/wherry/copies/host.json']);
 });
 
 test('a backup of the released version can be restored', async () => {

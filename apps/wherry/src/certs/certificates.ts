@@ -8,7 +8,8 @@ import {
   type KeyPair,
 } from '@wherry/pki';
 import { apiServiceIp, parseEndpoint } from '../config/cluster-configuration.ts';
-import { type Host, isSingleHost } from '../config/host.ts';
+import type { Host } from '../config/host.ts';
+import { setupOf } from '../config/setup.ts';
 import { listAddresses, type NodeAddresses } from '../host/network/node-addresses.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { hasHadKeys, requireClusterKeys } from './lost-keys.ts';
@@ -45,7 +46,7 @@ export function servingLeaves(host: Host): Record<string, IssueOptions> {
     scheduler: 'system:kube-scheduler',
     'controller-manager': 'system:kube-controller-manager',
     // Other kubelets request their certificates from the cluster.
-    ...(isSingleHost(host) ? { kubelet: `system:node:${host.nodeName}` } : {}),
+    ...(setupOf(host).usesBootstrapToken ? {} : { kubelet: `system:node:${host.nodeName}` }),
   };
   return Object.fromEntries(
     Object.entries(commonNames).map(([name, commonName]) => [name, { commonName, ...node, usages: ['server'] }]),

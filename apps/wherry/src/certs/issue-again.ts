@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { clusterLeaves, etcdLeaves, issue, type KeyPair, writeKeyPair } from '@wherry/pki';
 import { userUrls, apiserverUrls } from '../config/cluster-configuration.ts';
-import { controlPlanesOf, type Host, isSingleHost } from '../config/host.ts';
+import { controlPlanesOf, type Host } from '../config/host.ts';
+import { setupOf } from '../config/setup.ts';
 import { adminName } from '../host/kubeconfigs/admin-files.ts';
 import {
   certificateUser,
@@ -60,7 +61,7 @@ export async function issueKubeconfig(paths: ClusterPaths, host: Host, name: Ide
 }
 
 async function userOf(paths: ClusterPaths, host: Host, name: IdentityName, now: Date): Promise<KubeconfigUser> {
-  const hasPair = isSingleHost(host) || (name !== 'kubelet' && name !== 'kube-proxy');
+  const hasPair = !setupOf(host).usesBootstrapToken || (name !== 'kubelet' && name !== 'kube-proxy');
   if (hasPair) return certificateUser(readPair(paths, `${name}-client`));
   if (name === 'kube-proxy')
     return certificateUser(await (host.role === 'worker' ? requestAsNode(paths) : issueClient(paths, host, name, now)));

@@ -4,8 +4,8 @@ import type { FileProblem } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { describeLostKeys, findLostKeys } from '@wherry/pki/cluster-keys';
 import { extractionAdvice } from '../host/files/record-file.ts';
-import { hasHadStore } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { hasHadStore } from '../host/store-folders.ts';
 
 /** Whether the keys of a cluster were complete on this control plane. Kubeconfigs and the store are created after them. */
 export function hasHadKeys(paths: ClusterPaths): boolean {

@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
 import { type DaemonName, daemonNames } from '../config/extra-args.ts';
+import { singleHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
-import { singleHost } from '../host/single-host.ts';
 import { temporaryFolder } from '../testing/temporary-folder.ts';
 import { checkHostFlags } from './check-flags.ts';
 

@@ -23,7 +23,7 @@ const pathFlag = /(file|config|-conf|-path|(?<!root)-dir|-key|-certificate|-auth
  * @throws {CliError} if a daemon would not start with these flags
  */
 export async function checkHostFlags(paths: ClusterPaths, host: Host): Promise<void> {
-  const extraArgs = extraArgsOf(host, paths);
+  const extraArgs = extraArgsOf(host);
   const all = hostDaemons(paths, host);
   const components = daemonNames
     .filter((daemon) => extraArgs[daemon]?.length)

@@ -8,50 +8,33 @@ import {
   parseCidr,
   parseIp,
 } from '@wherry/basics';
-import { type BackupConfiguration, backupProblems } from './backup-settings.ts';
-import { familiesOf, type ClusterRanges, parseRanges, rangeProblems } from './cluster-ranges.ts';
-import { type ExtraArg, type ExtraArgs, extraArgsProblems } from './extra-args.ts';
+import { familiesOf, parseRanges, rangeProblems } from './cluster-ranges.ts';
+import { type ExtraArgs, extraArgsProblems } from './extra-args.ts';
 import { proxyModeOf, proxyModeProblems } from './proxy-mode.ts';
+import { clusterSettings } from './setting-table.ts';
+import { type ValuesOf, rowsOf, withValue, valueAt, valueProblems } from './setting.ts';
 
 /** Configuration that applies to all hosts of a cluster. It is stored in the ConfigMap kube-system/wherry-config. */
-export interface ClusterConfiguration {
+export interface ClusterConfiguration extends ValuesOf<typeof clusterSettings> {
   apiVersion: typeof configurationVersion;
   kind: 'ClusterConfiguration';
-  /** Address of the load balancer in front of the apiservers, as `host:port`, if there is one. */
-  controlPlaneEndpoint?: string | undefined;
-  /** Whether the control planes announce that address themselves, so that no load balancer is needed. */
-  announceEndpoint?: boolean | undefined;
-  networking: ClusterRanges & { dnsDomain: string };
-  podNetwork: { backend: PodNetworkBackend };
-  /** `certSANs`: additional names and addresses for the certificates of apiservers. */
-  apiServer?: { certSANs?: string[] | undefined; extraArgs?: ExtraArg[] | undefined } | undefined;
-  controllerManager?: DaemonConfiguration | undefined;
-  scheduler?: DaemonConfiguration | undefined;
-  /** Configuration of kube-proxy on all hosts. */
-  proxy?: DaemonConfiguration | undefined;
-  /** The store, which is a part of the apiservers. Its flags have etcd's names. */
-  etcd?: { local?: DaemonConfiguration | undefined } | undefined;
-  backup?: BackupConfiguration | undefined;
 }
 
-interface DaemonConfiguration {
-  extraArgs?: ExtraArg[] | undefined;
-}
-
-/** With `none`, an add-on such as Flannel provides the pod network. */
-export type PodNetworkBackend = 'vxlan' | 'host-gw' | 'wireguard' | 'none';
+export type PodNetworkBackend = ClusterConfiguration['podNetwork']['backend'];
 
 export const configurationVersion = 'wherry.io/v1';
-export const podNetworkBackends: readonly PodNetworkBackend[] = ['vxlan', 'host-gw', 'wireguard', 'none'];
 export const apiPort = 6443;
 
 export function defaultClusterConfiguration(): ClusterConfiguration {
-  return {
-    apiVersion: configurationVersion,
-    kind: 'ClusterConfiguration',
-    networking: { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16', dnsDomain: 'cluster.local' },
-    podNetwork: { backend: 'vxlan' },
-  };
+  return withDefaults({});
+}
+
+/** Completes the fields of a configuration file. */
+export function withDefaults(given: object): ClusterConfiguration {
+  let cluster = { apiVersion: configurationVersion, kind: 'ClusterConfiguration', ...given };
+  for (const row of rowsOf(clusterSettings))
+    if (row.default !== undefined) cluster = withValue(cluster, row.path, valueAt(given, row) ?? row.default);
+  return cluster as ClusterConfiguration;
 }
 
 /** Returns the additional flags of all daemons that apply to the whole cluster. */
@@ -70,23 +53,22 @@ export function clusterExtraArgs(cluster: ClusterConfiguration): ExtraArgs {
 export function configurationProblems(cluster: ClusterConfiguration): string[] {
   return [
     ...networkProblems(cluster),
+    ...valueProblems(cluster, rowsOf(clusterSettings)),
     ...announcementProblems(cluster),
     ...proxyModeProblems(cluster),
     ...extraArgsProblems(clusterExtraArgs(cluster)),
-    ...backupProblems(cluster.backup ?? {}),
+    ...scheduleProblems(cluster),
   ];
 }
 
+function scheduleProblems({ backup = {} }: ClusterConfiguration): string[] {
+  if (backup.interval !== undefined || (backup.retention === undefined && backup.directory === undefined)) return [];
+  return ['backup.interval is missing; set it to a duration, such as 12h'];
+}
+
 function networkProblems(cluster: ClusterConfiguration): string[] {
-  const { networking, podNetwork, controlPlaneEndpoint } = cluster;
+  const { networking, controlPlaneEndpoint } = cluster;
   const problems = rangeProblems(networking, cluster.controllerManager?.extraArgs);
-  // The domain is a configuration field, but certificates and tokens still contain the default one.
-  if (networking.dnsDomain !== 'cluster.local')
-    problems.push(`networking.dnsDomain: only "cluster.local" is supported`);
-  if (!podNetworkBackends.includes(podNetwork.backend))
-    problems.push(
-      `--pod-network-backend: ${JSON.stringify(podNetwork.backend)} is not one of ${podNetworkBackends.join(', ')}`,
-    );
   if (controlPlaneEndpoint !== undefined && parseEndpoint(controlPlaneEndpoint) === undefined)
     problems.push(`--control-plane-endpoint: ${JSON.stringify(controlPlaneEndpoint)} is not HOST or HOST:PORT`);
   return problems;

@@ -19,17 +19,30 @@ import { parseAllDocuments } from 'yaml';
 import {
   type ClusterConfiguration,
   configurationVersion,
-  defaultClusterConfiguration,
   configurationProblems,
+  withDefaults,
 } from './cluster-configuration.ts';
 import type { ExtraArg } from './extra-args.ts';
+import { clusterSettings } from './setting-table.ts';
+import { type SettingType, type Section, isSetting } from './setting.ts';
 
 // All single values are pointers, so that an empty text or 0 is validated like any other value.
 const text = pointer(string);
 /** Flags of a daemon. `listFlags` checks them, because they have two forms. */
 const flags = optional(any as Schema & Typed<ExtraArg[]>);
+
+type OptionalField = ReturnType<typeof optional<unknown>>;
+
+const fieldOfType: Readonly<Record<SettingType, OptionalField>> = {
+  text,
+  number: pointer(number),
+  boolean: pointer(boolean),
+  switch: pointer(boolean),
+  list: optional(list(string)),
+  flags,
+};
+
 const typeMeta = { apiVersion: text, kind: text };
-const daemon = optional(object('Daemon', { extraArgs: flags }));
 const nodeRegistration = optional(object('NodeRegistration', { name: text, criSocket: text, kubeletExtraArgs: flags }));
 const localAPIEndpoint = optional(object('APIEndpoint', { advertiseAddress: text }));
 const discoveryToken = object('BootstrapTokenDiscovery', {
@@ -41,19 +54,7 @@ const discoveryToken = object('BootstrapTokenDiscovery', {
 
 /** The supported fields of kubeadm's configuration, by kind. All other fields are rejected. */
 export const schemas = {
-  ClusterConfiguration: object('ClusterConfiguration', {
-    ...typeMeta,
-    controlPlaneEndpoint: text,
-    announceEndpoint: pointer(boolean),
-    networking: optional(object('Networking', { podSubnet: text, serviceSubnet: text, dnsDomain: text })),
-    podNetwork: optional(object('PodNetwork', { backend: text })),
-    apiServer: optional(object('APIServer', { certSANs: optional(list(string)), extraArgs: flags })),
-    controllerManager: daemon,
-    scheduler: daemon,
-    proxy: daemon,
-    etcd: optional(object('Etcd', { local: daemon })),
-    backup: optional(object('Backup', { interval: text, retention: pointer(number), directory: text })),
-  }),
+  ClusterConfiguration: object('ClusterConfiguration', { ...typeMeta, ...fieldsOf(clusterSettings) }),
   InitConfiguration: object('InitConfiguration', {
     ...typeMeta,
     nodeRegistration,
@@ -106,7 +107,7 @@ export function parseConfiguration(content: string, path: string): Configuration
   const found = parseDocuments(content, path, schemas);
   const cluster = found.get('ClusterConfiguration');
   return {
-    cluster: cluster && withDefaults(cluster as Partial<ClusterConfiguration>),
+    cluster: cluster && withDefaults(cluster),
     init: found.get('InitConfiguration') as InitConfiguration | undefined,
     join: found.get('JoinConfiguration') as JoinConfiguration | undefined,
   };
@@ -134,14 +135,12 @@ export function parseClusterConfiguration(content: string | undefined): ClusterC
   return cluster;
 }
 
-function withDefaults(given: Partial<ClusterConfiguration>): ClusterConfiguration {
-  const defaults = defaultClusterConfiguration();
-  return {
-    ...defaults,
-    ...given,
-    networking: { ...defaults.networking, ...given.networking },
-    podNetwork: { ...defaults.podNetwork, ...given.podNetwork },
-  };
+function fieldsOf(section: Section): Record<string, OptionalField> {
+  const fields = Object.entries(section).map(([name, entry]): [string, OptionalField] => {
+    if (isSetting(entry)) return [name, fieldOfType[entry.type]];
+    return [name, optional(object(name, fieldsOf(entry)))];
+  });
+  return Object.fromEntries(fields);
 }
 
 function parseDocuments(content: string, path: string, kinds: Kinds): Map<string, JsonMap> {
@@ -183,9 +182,14 @@ function explain(problem: string): string {
   const [, found, field, type = ''] =
     /cannot unmarshal (\w+) into Go struct field \w+\.(\S+) of type (\S+)/.exec(problem) ?? [];
   if (found === undefined) return problem;
+  return `${field}: expected a ${yamlTerm(type)}, not a ${yamlTerm(found)}`;
+}
+
+function yamlTerm(goType: string): string {
+  if (goType.startsWith('[]')) return 'list';
+  if (goType.startsWith('v1.')) return 'mapping';
   const terms: Record<string, string> = { object: 'mapping', array: 'list', bool: 'boolean', float64: 'number' };
-  const wanted = type.startsWith('[]') ? 'list' : type.startsWith('v1.') ? 'mapping' : (terms[type] ?? type);
-  return `${field}: expected a ${wanted}, not a ${terms[found] ?? found}`;
+  return terms[goType] ?? goType;
 }
 
 /** Lists the fields beside an unknown one, and those of the mappings around it, where it may belong instead. */

@@ -1,10 +1,10 @@
 import { mkdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { hostDaemons } from '../daemons/host-daemons.ts';
-import { apiserverDataFolder, countControlPlanes } from '../host/host.ts';
+import { singleHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { daemonCommandLine } from '../host/processes/processes.ts';
-import { singleHost } from '../host/single-host.ts';
+import { apiserverDataFolder, countControlPlanes } from '../host/store-folders.ts';
 import { temporaryFolder } from '../testing/temporary-folder.ts';
 import { defaultClusterConfiguration } from './cluster-configuration.ts';
 import { controlPlaneAt, desiredControlPlanes } from './control-plane.ts';

@@ -1,14 +1,13 @@
 import { hostOfUrl, joinHostPort } from '@wherry/basics';
-import type { HostBackup } from './backup-settings.ts';
-import { apiPort, type ClusterConfiguration } from './cluster-configuration.ts';
+import { apiPort } from './cluster-configuration.ts';
 import { type ControlPlane, listControlPlanes } from './control-plane.ts';
-import type { ExtraArg } from './extra-args.ts';
+import type { Settings } from './settings.ts';
 
 /**
- * Role and configuration of a host. `init` and `join` store it in host.json before any change, so that `reset` can always
- * undo it. `up` stores only the settings, and finds the rest again at every start (`single-host.ts`).
+ * Role and settings of a host. `up`, `init` and `join` store it in host.json before they create the cluster, so that
+ * `down` and `reset` can always undo their work. `setupOf` returns the points in which the hosts of these commands differ.
  */
-export interface Host {
+export interface Host extends Settings {
   role: 'control-plane' | 'worker';
   nodeName: string;
   /** IP address at which the host's daemons are reached. It has the primary IP family of the cluster. */
@@ -21,17 +20,13 @@ export interface Host {
   movedFrom?: string | undefined;
   /** URL of the socket of the container runtime, with the scheme unix://. */
   runtimeEndpoint: string;
-  cluster: ClusterConfiguration;
-  /** Additional flags of this host's kubelet. Those of the other daemons are in `cluster`. */
-  kubeletExtraArgs?: ExtraArg[] | undefined;
-  hostBackup?: HostBackup | undefined;
   /** Initial configuration of the host's store member, which its apiserver needs at every start. */
   store?: { initialCluster: string[]; state: 'new' | 'existing' } | undefined;
   /** Only after a restore or recovery on this host: its time, and the URLs at which the old cluster may still run. */
   replacedStore?: { atMs: number; servers: string[] } | undefined;
   /** Only in a cluster of `wherry up`: the number of its control planes, which all listen on the loopback address. */
   localControlPlanes?: number | undefined;
-  /** Whether `init` or `join` has finished. If not, the command can be run again. */
+  /** Whether `init` or `join` has finished, or `up` has a store. If not, the command can be run again. */
   complete: boolean;
 }
 
@@ -44,11 +39,6 @@ const nodePorts = [kubeletPort, 10_248, 10_256, 10_249];
 const controlPlanePorts = [apiPort, storeClientPort, storePeerPort, 10_257, 10_259];
 
 export const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
-
-/** Returns whether a host is the only one of a cluster of `wherry up`. */
-export function isSingleHost(host: Host): boolean {
-  return host.localControlPlanes !== undefined;
-}
 
 /** Returns the apiservers of a host. */
 export function controlPlanesOf(host: Host): ControlPlane[] {

@@ -1,34 +1,35 @@
-import { join } from 'node:path';
-import { backupArgs, type HostBackup } from './backup-settings.ts';
-import { type ClusterConfiguration, clusterExtraArgs } from './cluster-configuration.ts';
-import type { ExtraArg, ExtraArgs } from './extra-args.ts';
+import { type ClusterConfiguration, clusterExtraArgs, configurationProblems } from './cluster-configuration.ts';
+import { type ExtraArgs, extraArgsProblems } from './extra-args.ts';
+import { hostSettings } from './setting-table.ts';
+import { rowsOf, valueProblems, type ValuesOf } from './setting.ts';
 
-/** Settings that can be changed while a cluster runs. `cluster` is the same on all hosts. */
-export interface Settings {
+/** The settings of a host, with those of its cluster. */
+export interface Settings extends ValuesOf<typeof hostSettings> {
   cluster: ClusterConfiguration;
-  kubeletExtraArgs?: ExtraArg[] | undefined;
-  hostBackup?: HostBackup | undefined;
 }
 
-/** Returns only the settings of a larger record, such as a host. */
-export function settingsOf({ cluster, kubeletExtraArgs, hostBackup }: Settings): Settings {
-  return { cluster, kubeletExtraArgs, hostBackup };
+/**
+ * Returns only the settings of a larger record, such as a host. Unset fields are present as undefined, so that
+ * `{ ...host, ...settings }` replaces all of them.
+ */
+export function settingsOf(record: Settings): Settings {
+  const fields = Object.keys(hostSettings) as (keyof typeof hostSettings)[];
+  return { cluster: record.cluster, ...Object.fromEntries(fields.map((field) => [field, record[field]])) };
+}
+
+/** Returns the problems that show without a look at the host. */
+export function settingsProblems(settings: Settings): string[] {
+  const problems = [
+    ...configurationProblems(settings.cluster),
+    ...extraArgsProblems({ kubelet: settings.kubeletExtraArgs ?? [] }),
+    ...valueProblems(settings, rowsOf(hostSettings)),
+  ];
+  return [...new Set(problems)];
 }
 
 /** Returns the additional flags of all daemons of a host. */
-export function extraArgsOf(
-  { cluster, kubeletExtraArgs = [], hostBackup }: Settings,
-  paths: { state: string },
-): ExtraArgs {
-  const extraArgs = clusterExtraArgs(cluster);
-  return {
-    ...extraArgs,
-    apiserver: [
-      ...(extraArgs.apiserver ?? []),
-      ...backupArgs(cluster.backup, hostBackup, join(paths.state, 'backups')),
-    ],
-    kubelet: kubeletExtraArgs,
-  };
+export function extraArgsOf({ cluster, kubeletExtraArgs = [] }: Settings): ExtraArgs {
+  return { ...clusterExtraArgs(cluster), kubelet: kubeletExtraArgs };
 }
 
 /** Returns a copy of a configuration without undefined fields and empty sections. */

@@ -3,10 +3,10 @@ import { deployFilePath } from '@wherry/bundle/program-path';
 import type { ControlPlane } from '../config/control-plane.ts';
 import type { Component } from '../config/host.ts';
 import { hasKubeletLink } from '../host/files/kubelet-link.ts';
-import { apiserverDataFolder } from '../host/host.ts';
 import { mastersKubeconfig } from '../host/kubeconfigs/admin-files.ts';
 import { listAddresses } from '../host/network/node-addresses.ts';
 import { cgroupRootOf, clusterPaths, type ClusterPaths } from '../host/paths.ts';
+import { apiserverDataFolder } from '../host/store-folders.ts';
 
 /** Values for the flags of daemons. */
 interface ClusterSettings {

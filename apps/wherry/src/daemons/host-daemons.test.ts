@@ -5,9 +5,8 @@ import { initInstructions } from '../certs/bootstrap/join-instructions.ts';
 import { apiserverNames } from '../certs/certificates.ts';
 import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
 import { type Host, requiredPorts, knownStoreEndpoints } from '../config/host.ts';
-import { readHost, writeHost } from '../host/host.ts';
+import { readHost, writeHost, singleHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
-import { singleHost } from '../host/single-host.ts';
 import { apiserverUrlsForHost, joinEndpoint } from '../life-cycle/steps/start-control-plane.ts';
 import { temporaryFolder } from '../testing/temporary-folder.ts';
 import { hostDaemons } from './host-daemons.ts';
@@ -159,14 +158,8 @@ test('adds flags of the configuration, which replace those with the same name', 
     '--service-account-issuer=https://a',
     '--service-account-issuer=https://b',
   ]);
-  expect(apiserver).toEqual(
-    expect.arrayContaining([
-      '--v=4',
-      '--etcd-quota-backend-bytes=9',
-      '--backup-interval=12h',
-      '--backup-dir=/nowhere/state/backups',
-    ]),
-  );
+  expect(apiserver).toEqual(expect.arrayContaining(['--v=4', '--etcd-quota-backend-bytes=9']));
+  expect(apiserver.join()).not.toContain('--backup');
   expect(flagsOf(host, 'kube-proxy')).toContain('--v=5');
   expect(flagsOf(host, 'kubelet')).toContain('--node-labels=disk=ssd');
   expect(flagsOf(host, 'scheduler')).toEqual(flagsOf(plane, 'scheduler'));

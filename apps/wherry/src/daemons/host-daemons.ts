@@ -3,9 +3,10 @@ import { joinHostPort } from '@wherry/basics';
 import { announcedAddress, apiPort, dnsServiceIp } from '../config/cluster-configuration.ts';
 import { canonicalRanges, familiesOf } from '../config/cluster-ranges.ts';
 import { type DaemonName, withExtraArgs } from '../config/extra-args.ts';
-import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost, type Component } from '../config/host.ts';
+import { controlPlaneLabel, type Host, controlPlanesOf, type Component } from '../config/host.ts';
 import { proxyModeOf } from '../config/proxy-mode.ts';
 import { extraArgsOf } from '../config/settings.ts';
+import { setupOf } from '../config/setup.ts';
 import { resolvConfForPods } from '../host/network/resolv-conf.ts';
 import { apiserverListPath, type ClusterPaths } from '../host/paths.ts';
 import {
@@ -41,13 +42,19 @@ export function hostDaemons(paths: ClusterPaths, host: Host): Component[] {
   const settings = { ...host, podCidr, serviceCidr, clusterDns, resolvConf: resolvConfForPods() };
   const members = storeMembers(host);
   const replicas = members.slice(0, maxReplicas);
-  const extraArgs = extraArgsOf(host, paths);
+  const extraArgs = extraArgsOf(host);
+  const evictionFlags = setupOf(host).evictsForDisk ? [] : ['--eviction-hard=memory.available<100Mi'];
   const ruleFlags = proxyModeOf(host.cluster) === 'nftables' ? ['--pod-network-rules=nftables'] : [];
   return [
     ...members.map((member) => withHandOver(host, withRequiredStore(apiserverComponent(paths, settings, member)))),
     ...replicas.map((_, index) => controllerManagerComponent(paths, settings, index)),
     ...replicas.map((_, index) => schedulerComponent(paths, index)),
-    kubeletComponent(paths, settings, [...kubeletFlags(paths, host), ...ruleFlags, ...fallbackFlags(host)]),
+    kubeletComponent(paths, settings, [
+      ...kubeletFlags(paths, host),
+      ...evictionFlags,
+      ...ruleFlags,
+      ...fallbackFlags(host),
+    ]),
     kubeProxyComponent(paths, settings, announcementFlags(host)),
   ].map((component) => {
     const daemon = (component.app ?? component.name) as DaemonName;
@@ -70,7 +77,7 @@ export function hostDaemon(paths: ClusterPaths, host: Host, name: string): Compo
  * kubeconfig, which only refers to its key. A cluster of `wherry up` has no other hosts to learn of.
  */
 export function daemonsWithApiserverList(host: Host): string[] {
-  if (isSingleHost(host)) return [];
+  if (!setupOf(host).hasOtherHosts) return [];
   return host.role === 'worker' ? ['kube-proxy'] : ['controller-manager', 'scheduler', 'kube-proxy'];
 }
 
@@ -122,9 +129,7 @@ function fallbackFlags({ role, cluster }: Host): string[] {
 
 function kubeletFlags(paths: ClusterPaths, host: Host): string[] {
   const rotation = ['--rotate-certificates=true', '--rotate-server-certificates=true'];
-  // A single host is usually a developer's machine with a nearly full disk, so pods are evicted only for lack of memory.
-  if (isSingleHost(host))
-    return [...servingFlags(paths, 'kubelet'), ...rotation, '--eviction-hard=memory.available<100Mi'];
+  if (!setupOf(host).usesBootstrapToken) return [...servingFlags(paths, 'kubelet'), ...rotation];
   const { backend } = host.cluster.podNetwork;
   return [
     `--bootstrap-kubeconfig=${bootstrapKubeconfigPath(paths)}`,

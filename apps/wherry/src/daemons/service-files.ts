@@ -3,7 +3,6 @@ import { join, basename } from 'node:path';
 import type { Component } from '../config/host.ts';
 import { unlessFailing } from '../host/expected-errors.ts';
 import { copiesFolder, readRecord, type RecordFile, removeRecord, writeRecord } from '../host/files/record-file.ts';
-import { hostRecordPath } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { daemonCommandLine } from '../host/processes/processes.ts';
 
@@ -71,7 +70,7 @@ export function upServiceFolder(paths: ClusterPaths): string {
 }
 
 export function hasUpServices(paths: ClusterPaths): boolean {
-  return existsSync(upServiceFolder(paths)) && !existsSync(hostRecordPath(paths));
+  return existsSync(upServiceFolder(paths)) && !existsSync(join(paths.state, 'services'));
 }
 
 function serviceFolder(paths: ClusterPaths): string {

@@ -1,15 +1,7 @@
-import { join } from 'node:path';
 import { findRuntimeProtocol, type RuntimeProtocol } from '@wherry/basics';
 import { CliError } from '@wherry/command-line/errors';
-import { readRecord, recordFile, writeRecord } from './files/record-file.ts';
-import { countControlPlanes, readHost } from './host.ts';
-import {
-  type ClusterPaths,
-  commandFor,
-  defaultContainerdEndpoint,
-  defaultCrioEndpoint,
-  defaultDockerEndpoint,
-} from './paths.ts';
+import { readHost } from './host.ts';
+import { type ClusterPaths, defaultContainerdEndpoint, defaultCrioEndpoint, defaultDockerEndpoint } from './paths.ts';
 
 const named = new Map([
   ['docker', defaultDockerEndpoint],
@@ -35,9 +27,7 @@ export function runtimeChangeProblems(given: string | undefined, recorded: strin
 
 /** Returns the runtime that this host has recorded, or else the one that answers. Docker is preferred. */
 export async function defaultRuntime(paths: ClusterPaths): Promise<string> {
-  return (
-    readHost(paths)?.runtimeEndpoint ?? readUpRuntime(paths) ?? (await answeringRuntime()) ?? defaultDockerEndpoint
-  );
+  return readHost(paths)?.runtimeEndpoint ?? (await answeringRuntime()) ?? defaultDockerEndpoint;
 }
 
 export async function answeringRuntime(): Promise<string | undefined> {
@@ -70,35 +60,12 @@ export async function protocolAt(endpoint: string, timeoutMs = 60_000): Promise<
   }
 }
 
-interface RuntimeRecord {
-  version: unknown;
-  endpoint: string;
-}
-
-/** Returns the runtime of a cluster of `wherry up`. A cluster without a record is older than this choice, and has Docker. */
-export function readUpRuntime(paths: ClusterPaths): string | undefined {
-  const { value, problem, isMissing } = readRecord<RuntimeRecord>(recordFile(paths, upRuntimePath(paths)));
-  if (isMissing) return countControlPlanes(paths) > 0 ? defaultDockerEndpoint : undefined;
-  if (value === undefined)
-    throw new CliError(
-      `${problem}; run "${commandFor(paths, 'up')} --container-runtime=NAME" with the runtime of this cluster`,
-    );
-  const { version, endpoint } = value;
-  if (version !== 1) throw new Error(`${upRuntimePath(paths)} has the unknown version ${JSON.stringify(version)}`);
-  return endpoint;
-}
-
-/** Like `readUpRuntime`, for commands that must also work without the record. They use the runtime that answers. */
+/** Returns the runtime of a host of `up` for `down` and `reset`. If its record is lost, they use the one that answers. */
 export async function findUpRuntime(paths: ClusterPaths): Promise<string | undefined> {
-  const isDamaged = readRecord(recordFile(paths, upRuntimePath(paths))).isMissing === false;
-  return isDamaged ? await answeringRuntime() : readUpRuntime(paths);
-}
-
-export function writeUpRuntime(paths: ClusterPaths, endpoint: string): void {
-  writeRecord(recordFile(paths, upRuntimePath(paths)), { version: 1, endpoint }, 0o644);
-}
-
-/** The file is not among the settings, because a backup may be restored on a host with another runtime. */
-export function upRuntimePath(paths: ClusterPaths): string {
-  return join(paths.state, 'runtime.json');
+  try {
+    return readHost(paths)?.runtimeEndpoint;
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return await answeringRuntime();
+  }
 }

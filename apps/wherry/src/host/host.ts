@@ -1,59 +1,158 @@
 import { existsSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { CliError } from '@wherry/command-line/errors';
-import { type ControlPlane, maxControlPlanes, listControlPlanes } from '../config/control-plane.ts';
+import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
 import type { Host } from '../config/host.ts';
-import { extractionAdvice, readRecord, recordFile, writeRecord } from './files/record-file.ts';
-import type { ClusterPaths } from './paths.ts';
-
-/** In host.json, the socket of every runtime has the name that the first version of the format gave it. */
-type StoredHost = Omit<Host, 'runtimeEndpoint'> & { dockerEndpoint: string };
+import { type Settings, settingsOf } from '../config/settings.ts';
+import { setupOf } from '../config/setup.ts';
+import { decodeHost, decodeUpSettings, encodeHost, encodeUpSettings, type StoredHost } from '../config/stored-host.ts';
+import { unlessFailing } from './expected-errors.ts';
+import { oldUpRecords, readOldRuntime } from './files/old-up-records.ts';
+import {
+  extractionAdvice,
+  readRecord,
+  type RecordFile,
+  recordFile,
+  removeRecord,
+  writeRecord,
+} from './files/record-file.ts';
+import { chooseAddresses } from './network/node-addresses.ts';
+import { type ClusterPaths, commandFor, defaultDockerEndpoint } from './paths.ts';
+import { countControlPlanes } from './store-folders.ts';
 
 /**
- * Returns the record of a host of `init` or `join`, or undefined on other hosts.
- * @throws {CliError} if the record and its copy are lost
+ * Returns the record of this host, whichever command and version has written it. A host of `wherry up` keeps no address
+ * and may have none at the moment, so its `nodeIp` is empty.
+ * @throws {CliError} if the record and its copy are lost, or have a newer format
  */
 export function readHost(paths: ClusterPaths): Host | undefined {
-  const { value, problem, isMissing } = readRecord<StoredHost>(recordFile(paths, hostRecordPath(paths)));
+  const { value, problem, isMissing } = readRecord<StoredHost>(hostRecord(paths));
   if (value !== undefined) {
-    const { dockerEndpoint, ...host } = value;
-    return { ...host, runtimeEndpoint: dockerEndpoint };
+    const host = decodeHost(value, hostRecordPath(paths));
+    return setupOf(host).keepsAddress ? host : currentUpHost(paths, host, host.runtimeEndpoint);
   }
-  const has = (name: string): boolean => existsSync(join(paths.state, name));
-  // Only these hosts have services.
-  if (isMissing && !(has('services') && (has('apiserver') || has('kubelet')))) return undefined;
-  const remedy =
-    has('apiserver') || existsSync(paths.adminKubeconfig)
-      ? `take this host's own record ${extractionAdvice(paths, [hostRecordPath(paths)])}`
-      : 'run "wherry token create --print-join-command" on a control plane, and the printed command on this host, with the other flags of its first join';
-  throw new CliError(`${problem}; ${remedy}`);
+  if (hasOldFormat(paths)) return readOldUpHost(paths);
+  const hasJoined = hasState(paths, 'services') && hasState(paths, 'kubelet');
+  if (isMissing && !hasJoined && countControlPlanes(paths) === 0) return undefined;
+  throw lostRecordError(paths, hostRecordPath(paths), problem);
 }
 
-export function writeHost(paths: ClusterPaths, { runtimeEndpoint, ...rest }: Host): void {
-  const host: StoredHost = { ...rest, dockerEndpoint: runtimeEndpoint };
-  writeRecord(recordFile(paths, hostRecordPath(paths)), host);
+/** Returns the record if the host is one of `init` or `join`. On a host of `up`, it needs neither root nor an intact record. */
+export function readJoinedHost(paths: ClusterPaths): Host | undefined {
+  const host = isUpHost(paths) ? undefined : readHost(paths);
+  return host && setupOf(host).hasOtherHosts ? host : undefined;
+}
+
+/** Returns this host, or undefined if it has no cluster or is still being set up. */
+export function findCompleteHost(paths: ClusterPaths): Host | undefined {
+  const host = readHost(paths);
+  return host?.complete ? host : undefined;
+}
+
+/** Returns this host, always with an address. @throws {CliError} if it has no cluster */
+export function requireHost(paths: ClusterPaths): Host {
+  const host = findCompleteHost(paths);
+  if (host === undefined)
+    throw new CliError('this host does not belong to a cluster; run "wherry up", "wherry init" or "wherry join" first');
+  return setupOf(host).keepsAddress ? host : { ...host, ...chooseAddresses(host.cluster.networking) };
+}
+
+/** Writes host.json, and then removes the files that it replaces. */
+export function writeHost(paths: ClusterPaths, host: Host): void {
+  writeRecord(hostRecord(paths), encodeHost(host));
+  for (const record of Object.values(oldUpRecords(paths))) removeRecord(record);
+}
+
+/**
+ * Saves a host in the format that it has. A supervisor of version 0.3.0 would take host.json as the sign of `init`, and
+ * lose its daemons. So only `wherry up` changes the format, after it has ended that supervisor.
+ */
+export function updateHost(paths: ClusterPaths, host: Host): void {
+  if (hasOldFormat(paths)) writeRecord(oldUpRecords(paths).settings, encodeUpSettings(host));
+  else writeHost(paths, host);
 }
 
 export function hostRecordPath(paths: ClusterPaths): string {
   return join(paths.config, 'host.json');
 }
 
-export function apiserverDataFolder(paths: ClusterPaths, { name }: Pick<ControlPlane, 'name'>): string {
-  return join(paths.state, name);
+/** Returns the files that describe this host. The first one has its settings. */
+export function hostRecords(paths: ClusterPaths): [RecordFile, ...RecordFile[]] {
+  const { settings, runtime } = oldUpRecords(paths);
+  return hasOldFormat(paths) ? [settings, runtime] : [hostRecord(paths)];
 }
 
-/** Returns the number of control planes that have data on this host, or must have. */
-export function countControlPlanes(paths: ClusterPaths): number {
-  const last = listControlPlanes(maxControlPlanes, '').findLastIndex((plane) =>
-    existsSync(apiserverDataFolder(paths, plane)),
-  );
-  return Math.max(last + 1, hasHadStore(paths) ? 1 : 0);
+/** Whether `wherry up` has set up this host. If the record is lost, or only root can read it, other files decide. */
+export function isUpHost(paths: ClusterPaths): boolean {
+  const stored = unlessFailing(['EACCES'], () => readRecord<StoredHost>(hostRecord(paths)).value);
+  if (stored !== undefined) return setupOf(decodeHost(stored, hostRecordPath(paths))).command === 'up';
+  if (hasState(paths, 'services')) return false;
+  const filesOfUp = [
+    oldUpRecords(paths).settings.path,
+    join(paths.state, 'up-services'),
+    join(paths.pki, 'kubelet-client.crt'),
+  ];
+  return filesOfUp.some((path) => existsSync(path));
 }
 
 /**
- * Whether a control plane was set up on this host, by any version. Its kubeconfigs show this: they are not on the disk
- * of the store, and only `down` and `reset` remove them.
+ * Describes this machine as the host of a cluster of `wherry up`.
+ * @param nodeIp by default, the host gets its current address of each IP family of the cluster
  */
-export function hasHadStore({ config }: ClusterPaths): boolean {
-  return ['controller-manager', 'scheduler'].some((name) => existsSync(join(config, `${name}.kubeconfig`)));
+export function singleHost(
+  localControlPlanes: number,
+  settings: Settings,
+  nodeIp?: string,
+  runtimeEndpoint: string = defaultDockerEndpoint,
+): Host {
+  const addresses = nodeIp === undefined ? chooseAddresses(settings.cluster.networking) : { nodeIp };
+  const node = { nodeName: hostname().toLowerCase(), ...addresses, runtimeEndpoint };
+  const complete = localControlPlanes > 0;
+  return { role: 'control-plane', ...node, ...settingsOf(settings), localControlPlanes, complete };
+}
+
+/** The control planes are counted by their folders, because `up` can be interrupted while it adds one. */
+function currentUpHost(paths: ClusterPaths, settings: Settings, runtimeEndpoint: string): Host {
+  return singleHost(countControlPlanes(paths), settings, '', runtimeEndpoint);
+}
+
+function readOldUpHost(paths: ClusterPaths): Host {
+  const record = oldUpRecords(paths).settings;
+  const { value, problem, isMissing } = readRecord<Settings>(record);
+  if (value !== undefined) return currentUpHost(paths, decodeUpSettings(value), readOldRuntime(paths));
+  // All versions that recorded the runtime wrote the settings before the store.
+  const isRequired = hasState(paths, 'runtime.json') && hasState(paths, 'apiserver/log');
+  if (!isMissing || isRequired) throw lostRecordError(paths, record.path, problem);
+  return currentUpHost(paths, { cluster: defaultClusterConfiguration() }, readOldRuntime(paths));
+}
+
+/** Whether this is a host of `up` from before version 0.4.0, which has no host.json. */
+function hasOldFormat(paths: ClusterPaths): boolean {
+  const exists = ({ path, copyPath }: RecordFile): boolean => existsSync(path) || existsSync(copyPath);
+  if (exists(hostRecord(paths)) || hasState(paths, 'services')) return false;
+  if (Object.values(oldUpRecords(paths)).some(exists)) return true;
+  // The first versions wrote no record at all, and no list of images either.
+  return countControlPlanes(paths) > 0 && !hasState(paths, 'images.json');
+}
+
+function hasState({ state }: ClusterPaths, name: string): boolean {
+  return existsSync(join(state, name));
+}
+
+function hostRecord(paths: ClusterPaths): RecordFile {
+  return recordFile(paths, hostRecordPath(paths));
+}
+
+function lostRecordError(paths: ClusterPaths, path: string, problem: string): CliError {
+  const fromBackup = extractionAdvice(paths, [path]);
+  if (isUpHost(paths))
+    return new CliError(
+      `${problem}; run "${commandFor(paths, 'up')} --config FILE" with the ranges and settings of this cluster, or take the file ${fromBackup}`,
+    );
+  if (hasState(paths, 'apiserver') || existsSync(paths.adminKubeconfig))
+    return new CliError(`${problem}; take this host's own record ${fromBackup}`);
+  return new CliError(
+    `${problem}; run "wherry token create --print-join-command" on a control plane, and the printed command on this host, with the other flags of its first join`,
+  );
 }

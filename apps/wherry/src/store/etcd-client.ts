@@ -15,7 +15,7 @@ import {
 } from '@wherry/store/etcd-proto';
 import { etcdClientUrls, storeTimeoutMs } from '../config/control-plane.ts';
 import { knownStoreEndpoints } from '../config/host.ts';
-import { readHost } from '../host/host.ts';
+import { readJoinedHost } from '../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 
 /** Returns whether a member has started. Until then it has no name and no client URLs. */
@@ -175,7 +175,7 @@ export class EtcdClient implements Disposable {
 
 /** Returns the endpoints of the cluster that `init` or `join` set up on this host, or else those of `up`. */
 function defaultEndpoints(paths: ClusterPaths): readonly string[] {
-  const host = readHost(paths);
+  const host = readJoinedHost(paths);
   return host?.store === undefined ? etcdClientUrls : knownStoreEndpoints(host);
 }
 

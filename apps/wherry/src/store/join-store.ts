@@ -2,8 +2,8 @@ import { retry } from '@wherry/basics';
 import { clusterService, maintenanceService } from '@wherry/store/etcd-proto';
 import { allowFirstStart, containsStore } from '@wherry/store/first-start';
 import type { ControlPlane } from '../config/control-plane.ts';
-import { apiserverDataFolder } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { apiserverDataFolder } from '../host/store-folders.ts';
 import { EtcdClient, isMemberStarted, formatMemberId, listEtcdMembers, type EtcdMember } from './etcd-client.ts';
 
 const timeoutMs = 60_000;

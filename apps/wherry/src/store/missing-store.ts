@@ -2,8 +2,9 @@ import { shellWord } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { isStoreMissing } from '@wherry/store/first-start';
 import type { ControlPlane } from '../config/control-plane.ts';
-import { apiserverDataFolder, hasHadStore, readHost } from '../host/host.ts';
+import { readJoinedHost } from '../host/host.ts';
 import { type ClusterPaths, commandFor } from '../host/paths.ts';
+import { apiserverDataFolder, hasHadStore } from '../host/store-folders.ts';
 
 type Plane = Pick<ControlPlane, 'name'>;
 
@@ -25,7 +26,7 @@ export function missingStoreProblem(
   const folder = apiserverDataFolder(paths, plane);
   if (!hasHadStore(paths) || !isStoreMissing(folder)) return undefined;
   const [start, copy, remove] =
-    readHost(paths) === undefined ? ['up', 'recover', 'down'] : ['restart', 'recover --from=ADDRESS', 'reset'];
+    readJoinedHost(paths) === undefined ? ['up', 'recover', 'down'] : ['restart', 'recover --from=ADDRESS', 'reset'];
   return `this control plane has had a store, but ${shellWord(folder)} contains none. Choose one:
   mount its disk, and start the daemons:     ${command(start)}
   copy the data from another control plane:  ${command(copy)}

@@ -5,8 +5,8 @@ import { containsStore } from '@wherry/store/first-start';
 import type { ControlPlane } from '../config/control-plane.ts';
 import { succeeds } from '../host/expected-errors.ts';
 import { mountPoints, realPathOf, listEntries, removeFolder } from '../host/files/mounts.ts';
-import { apiserverDataFolder } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { apiserverDataFolder } from '../host/store-folders.ts';
 
 /** Returns a new path for data that a command keeps instead of deleting it. No command removes such a path. */
 export function keptPath(paths: ClusterPaths, command: string): string {

@@ -6,9 +6,9 @@ import { readStoredMembers } from '@wherry/store/backup';
 import { maintenanceService, clusterService } from '@wherry/store/etcd-proto';
 import { isStoreMissing } from '@wherry/store/first-start';
 import { type ControlPlane, controlPlaneAt, listControlPlanes } from '../config/control-plane.ts';
-import { apiserverDataFolder } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
+import { apiserverDataFolder } from '../host/store-folders.ts';
 import { EtcdClient, type EtcdClientOptions, NoMemberError, isMemberStarted, type EtcdMember } from './etcd-client.ts';
 import { requireStore } from './missing-store.ts';
 

@@ -18,11 +18,10 @@ import { type DaemonName, daemonNames } from '../../config/extra-args.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
 import { unitName } from '../../daemons/managers/systemd-manager.ts';
 import { serviceFilePath } from '../../daemons/service-files.ts';
-import { hostRecordPath } from '../../host/host.ts';
+import { hostRecords } from '../../host/host.ts';
 import { mastersKubeconfig } from '../../host/kubeconfigs/admin-files.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findRunningDaemons, type RunningDaemon } from '../../host/processes/running-daemons.ts';
-import { upSettingsPath } from '../../host/single-host.ts';
 import type {
   AuditPolicy,
   CisFacts,
@@ -135,7 +134,7 @@ function gatherCisFiles(paths: ClusterPaths, daemons: readonly DaemonFacts[]): F
   const named = (daemon: DaemonName, flag: string): FileFacts[] =>
     filesAt(daemons.filter(({ name }) => name === daemon).flatMap(({ flags }) => flags.get(flag) ?? []));
   // `up` keeps the flags of all daemons in one file; `init` and `join` have a file or a unit for each daemon.
-  const shared = [hostRecordPath(paths), upSettingsPath(paths)];
+  const shared = [hostRecords(paths)[0].path];
   const definitionOf = (name: DaemonName): FileFacts[] =>
     filesAt([...shared, serviceFilePath(paths, name), join(unitFolder, unitName(paths, name))]);
   return {

@@ -1,9 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { backupErrorFileName, backupFileName } from '@wherry/store/backup-files';
+import { backupFileName } from '@wherry/store/backup-files';
 import { beforeEach, expect, test } from 'vitest';
-import type { DaemonState } from '../../daemons/managers/daemon-manager.ts';
+import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { writeHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
+import { writeBackupRecord } from '../../life-cycle/backups/write-record.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { checkBackups, lateBackupProblem } from './check-backups.ts';
 
@@ -14,25 +16,22 @@ beforeEach(() => {
   home = temporaryFolder();
 });
 
-function check(...flags: string[]): ReturnType<typeof checkBackups> {
-  const command = ['node', 'apiserver', '--etcd-name=a', ...flags];
-  const health = { url: '', path: '' };
-  const service: DaemonState = { name: 'apiserver', state: 'running', startedAt: now, restarts: 0, command, health };
-  return checkBackups(clusterPaths(home), { list: () => Promise.resolve([service]) }, now);
-}
-
 test('reports the latest backup and its error', async () => {
-  const directory = join(home, 'backups');
-  const schedule = [`--backup-dir=${directory}`, '--backup-interval=12h'];
-  const note = expect.stringMatching(/have no keys.*wherry settings set backup.keys=true/);
+  const paths = clusterPaths(home);
+  const check = () => checkBackups(paths, { list: async () => [] }, now);
   expect(await check()).toEqual([]);
-  expect(await check(...schedule)).toEqual([{ member: 'a', directory, count: 0, hasKeys: false, note }]);
-  mkdirSync(directory);
+  const cluster = { ...defaultClusterConfiguration(), backup: { interval: '12h' } };
+  writeHost(paths, { role: 'control-plane', nodeName: 'a', nodeIp: '', runtimeEndpoint: '', cluster, complete: true });
+  writeFileSync(join(paths.state, 'sysctls-before.json'), '{}');
+  const directory = join(paths.state, 'backups');
+  const note = expect.stringMatching(/have no keys.*wherry settings set backup.keys=true/);
+  expect(await check()).toEqual([{ member: 'a', directory, count: 0, hasKeys: false, note }]);
+  for (const folder of [directory, paths.kubeletRoot]) mkdirSync(folder);
   const latest = new Date(now.getTime() - hour);
   for (const at of [latest.getTime(), 0]) writeFileSync(join(directory, backupFileName('a', at)), 'abc');
-  expect(await check(...schedule)).toMatchObject([{ count: 2, latest, sizeBytes: 3, problem: undefined }]);
-  writeFileSync(join(directory, backupErrorFileName('a')), 'disk full\n');
-  expect(await check(...schedule)).toMatchObject([{ latest, problem: 'the last backup failed: disk full' }]);
+  expect(await check()).toMatchObject([{ count: 2, latest, sizeBytes: 3, problem: undefined }]);
+  await writeBackupRecord(paths, { failure: { atMs: now.getTime(), message: 'disk full' } });
+  expect(await check()).toMatchObject([{ latest, problem: `the last backup failed: ${now.toISOString()} disk full` }]);
 });
 
 test('reports a backup that is overdue, but not while the apiserver was stopped', () => {

@@ -2,15 +2,15 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { RestClient } from '@wherry/client';
 import { etcdClientUrls } from '../../config/control-plane.ts';
-import { isSingleHost, knownStoreEndpoints } from '../../config/host.ts';
+import { knownStoreEndpoints } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import type { DaemonManager } from '../../daemons/managers/daemon-manager.ts';
 import type { Finding } from '../../host/finding.ts';
-import { readHost } from '../../host/host.ts';
+import { findCompleteHost, readJoinedHost } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { hasAddress } from '../../host/network/host-address.ts';
 import { listAddresses } from '../../host/network/node-addresses.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { findCompleteHost } from '../../host/single-host.ts';
 import { checkStore, type MemberHealth } from '../../store/check-store.ts';
 import { surveyAndNotify } from '../../store/split/split-notice.ts';
 import type { Survey } from '../../store/split/survey.ts';
@@ -83,7 +83,7 @@ export async function clusterStatus(
 
 async function surveyCluster(paths: ClusterPaths): Promise<{ survey?: Survey; failure?: Finding }> {
   try {
-    const host = readHost(paths);
+    const host = readJoinedHost(paths);
     return host === undefined ? {} : { survey: await surveyAndNotify(paths, host) };
   } catch (error) {
     const problem = `not checked: ${(error as Error).message}`;
@@ -95,7 +95,7 @@ async function checkThisHost(paths: ClusterPaths, now: Date): Promise<Finding[]>
   const host = findCompleteHost(paths);
   if (host === undefined) return [];
   const findings = await checkMembership(paths, host, now);
-  if (isSingleHost(host)) return findings;
+  if (!setupOf(host).hasOtherHosts) return findings;
   const gone = listAddresses(host)
     .filter((address) => !hasAddress(address))
     .map(async (address) => {
@@ -116,7 +116,7 @@ async function checkThisHost(paths: ClusterPaths, now: Date): Promise<Finding[]>
 async function checkHostStore(paths: ClusterPaths): Promise<MemberHealth[]> {
   if (!existsSync(join(paths.pki, 'etcd/healthcheck-client.key')))
     throw new Error('the store can only be queried on a control plane, which has the certificates for it');
-  const host = readHost(paths);
+  const host = readJoinedHost(paths);
   return await checkStore(paths.pki, host === undefined ? etcdClientUrls : knownStoreEndpoints(host));
 }
 

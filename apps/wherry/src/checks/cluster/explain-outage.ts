@@ -1,8 +1,9 @@
 import { announcedAddress } from '../../config/cluster-configuration.ts';
 import type { Host } from '../../config/host.ts';
 import { readKubeletStore } from '../../host/files/kubelet-store.ts';
-import { hasHadStore, readHost } from '../../host/host.ts';
+import { readJoinedHost } from '../../host/host.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
+import { hasHadStore } from '../../host/store-folders.ts';
 import type { MemberHealth } from '../../store/check-store.ts';
 import { livingMajorityProblem, lostMajorityProblem } from '../../store/majority.ts';
 import { missingMemberProblem, missingStoreProblem } from '../../store/missing-store.ts';
@@ -23,7 +24,7 @@ interface OutageFacts {
 /** Returns the reason why the cluster or the store of this host does not work, with the ways out. */
 export function explainOutage(paths: ClusterPaths, facts: OutageFacts): string | undefined {
   const { isServed, members, nodes, survey } = facts;
-  const host = survey && readHost(paths);
+  const host = survey && readJoinedHost(paths);
   if (host !== undefined && survey !== undefined) {
     const silent = findRejectedStore(host, survey, nodes) ?? readKubeletStore(paths);
     const split = splitProblem(survey.running, silent, announcedAddress(host.cluster));
@@ -36,7 +37,7 @@ export function explainOutage(paths: ClusterPaths, facts: OutageFacts): string |
   if (!hasHadStore(paths)) return 'no apiserver is ready. Pods keep running. Run "wherry status" on a control plane.';
   const lost = members && lostMajorityProblem(paths, members);
   if (lost !== undefined) return living === undefined ? lost : livingMajorityProblem(paths, living);
-  const start = commandFor(paths, readHost(paths) === undefined ? 'up' : 'restart');
+  const start = commandFor(paths, readJoinedHost(paths) === undefined ? 'up' : 'restart');
   return `no apiserver is ready. Pods keep running. This command starts the daemons, or shows why they fail:\n  ${start}`;
 }
 

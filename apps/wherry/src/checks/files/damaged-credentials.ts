@@ -9,7 +9,8 @@ import { intactKubeconfigs, kubeconfigNames, readHostKubeconfig } from '../../ce
 import { certificateAuthorities, knownCertificates, kubeletClientCertificate } from '../../certs/known-certificates.ts';
 import { copyRemedy } from '../../certs/lost-keys.ts';
 import { findUnfinishedKeyFiles } from '../../certs/rotation/key-journal.ts';
-import { type Host, isSingleHost } from '../../config/host.ts';
+import type { Host } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
 import { type Damage, extractionAdvice, writeRecordText } from '../../host/files/record-file.ts';
 import { hasSuperAdmin } from '../../host/kubeconfigs/admin-files.ts';
@@ -51,7 +52,9 @@ function findDamagedTrust(paths: ClusterPaths, host: Host): Damage[] {
 
 function ofPairs(paths: ClusterPaths, host: Host): Damage[] {
   // Other hosts get the certificates of their node from the cluster.
-  const own = knownCertificates.filter(({ usedBy = '' }) => isSingleHost(host) || !/^kube(let|-proxy)$/.test(usedBy));
+  const own = knownCertificates.filter(
+    ({ usedBy = '' }) => !setupOf(host).usesBootstrapToken || !/^kube(let|-proxy)$/.test(usedBy),
+  );
   return own.flatMap(({ storage, authority }): Damage[] => {
     if (storage.as === 'kubelet') return [];
     const name = storage.as === 'pair' ? storage.path : storage.pair;
@@ -80,7 +83,7 @@ function ofPublicKey({ pki }: ClusterPaths): Damage[] {
 }
 
 function ofClients(paths: ClusterPaths, host: Host): Damage[] {
-  const node = isSingleHost(host) || !hasStateFolder(paths) ? [] : nodeCertificateProblems(paths);
+  const node = setupOf(host).usesBootstrapToken && hasStateFolder(paths) ? nodeCertificateProblems(paths) : [];
   const rebuild = async (now: Date): Promise<void> => (await issuer()).issueNodeCertificate(paths, host, now);
   const kubeconfigs = kubeconfigNames(paths, host).flatMap((name) => ofKubeconfig(paths, host, name));
   return node.length === 0 ? kubeconfigs : [{ ...summarize(node), rebuild }, ...kubeconfigs];

@@ -2,26 +2,27 @@ import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { copyRemedy } from '../../certs/lost-keys.ts';
 import { type DaemonName, filesInFlags } from '../../config/extra-args.ts';
-import { type Host, isSingleHost } from '../../config/host.ts';
+import type { Host } from '../../config/host.ts';
 import { extraArgsOf } from '../../config/settings.ts';
+import { setupOf } from '../../config/setup.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { serviceFileFor, serviceRecord, writeServiceFile, readServiceFiles } from '../../daemons/service-files.ts';
-import { upRuntimePath } from '../../host/choose-runtime.ts';
 import {
   type Damage,
   readJsonFile,
   readRecord,
   type RecordFile,
-  recordFile,
   writeRecordText,
 } from '../../host/files/record-file.ts';
-import { hostRecordPath } from '../../host/host.ts';
+import { isUpHost, hostRecords } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { upSettingsPath } from '../../host/single-host.ts';
 
 /** Whether the state folder is the one that was set up. Nothing is rebuilt in a mount point without its disk. */
-export function hasStateFolder({ state }: ClusterPaths): boolean {
-  return ['sysctls-before.json', 'runtime.json', 'services/kubelet.json'].some((name) => existsSync(join(state, name)));
+export function hasStateFolder(paths: ClusterPaths): boolean {
+  const has = (name: string): boolean => existsSync(join(paths.state, name));
+  if (has('sysctls-before.json') || has('services/kubelet.json')) return true;
+  // `down --keep-data` leaves neither of these.
+  return isUpHost(paths) && (has('copies/host.json') || has('runtime.json'));
 }
 
 /** Returns the damaged records that have an intact copy. */
@@ -48,7 +49,7 @@ export function copyRecord(from: string, to: string): void {
 
 /** Returns the service files that have no copy either, and are made from the record of the host again. */
 export function findLostServices(paths: ClusterPaths, host: Host): Damage[] {
-  if (isSingleHost(host) || !hasStateFolder(paths)) return [];
+  if (!setupOf(host).hasServices || !hasStateFolder(paths)) return [];
   return hostDaemons(paths, host).flatMap((component): Damage[] => {
     const record = serviceRecord(paths, component.name);
     const { problem } = readRecord(record);
@@ -64,7 +65,7 @@ export function findLostServices(paths: ClusterPaths, host: Host): Damage[] {
 
 /** Returns the lost files of the owner that settings name, such as the keys of encryption. Daemons check their content. */
 export function findLostSettingsFiles(paths: ClusterPaths, host: Host): Damage[] {
-  const extraArgs = extraArgsOf(host, paths);
+  const extraArgs = extraArgsOf(host);
   const programs = new Set(hostDaemons(paths, host).map(({ app, name }) => (app ?? name) as DaemonName));
   return filesInFlags([...programs].flatMap((program) => extraArgs[program] ?? [])).flatMap(({ name, path }) => {
     const size = statSync(path, { throwIfNoEntry: false })?.size;
@@ -77,7 +78,7 @@ export function findLostSettingsFiles(paths: ClusterPaths, host: Host): Damage[]
 }
 
 function recordsOf(paths: ClusterPaths, host: Host): RecordFile[] {
-  if (isSingleHost(host)) return [upSettingsPath(paths), upRuntimePath(paths)].map((path) => recordFile(paths, path));
+  if (!setupOf(host).hasServices) return hostRecords(paths);
   const services = hostDaemons(paths, host).map(({ name }) => serviceRecord(paths, name));
-  return [recordFile(paths, hostRecordPath(paths)), ...services];
+  return [...hostRecords(paths), ...services];
 }

@@ -5,23 +5,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { keyPairProblems, shellWord } from '@wherry/basics';
 import { loadKubeconfig } from '@wherry/client';
-import { createCa, issue, writeKeyPair } from '@wherry/pki';
-import { afterAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { damageCases, damages, readTree } from '@wherry/harness/file-damage';
 import { outcomeOf } from '@wherry/harness/host-files';
+import { createCa, issue, writeKeyPair } from '@wherry/pki';
+import { afterAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { recordImage } from '../../add-ons/images/image-record.ts';
 import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
 import { issueKubeconfig, issueNodeCertificate } from '../../certs/issue-again.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import type { Host } from '../../config/host.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { readServiceFiles, serviceFileFor, writeServiceFile } from '../../daemons/service-files.ts';
-import { readUpRuntime, writeUpRuntime } from '../../host/choose-runtime.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
-import { readHost, writeHost } from '../../host/host.ts';
+import { readHost, writeHost, findCompleteHost, singleHost, readJoinedHost, isUpHost } from '../../host/host.ts';
 import { writeKubeconfigs } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { mergeIntoUserKubeconfig, removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import { findCompleteHost, readUpSettings, singleHost, writeUpSettings } from '../../host/single-host.ts';
 import { firstControlPlane } from '../../life-cycle/create/init.ts';
 import { repairBeforeUp } from '../../life-cycle/create/lost-records.ts';
 import { removeFiles } from '../../life-cycle/remove/remove-files.ts';
@@ -102,35 +101,64 @@ describe.each(['up', 'init'] as const)('a host of %s', (command) => {
     expect(readTree(paths.pki)['ca.crt']).toBe(before['pki/ca.crt']);
   });
 
-  const record = command === 'up' ? 'settings.json' : 'host.json';
-  test.each(damageCases([record]))('is not taken for a new one if %s is %s and has no copy', async (file, damage) => {
-    rmSync(join(paths.state, 'copies'), { recursive: true });
-    damages[damage](join(paths.home, file));
-    const { code, err } = await runCommand(['certs', 'check-expiration', '--home', paths.home], { folder });
-    expect([code, err]).toEqual([1, expect.stringContaining(join(paths.home, file))]);
-    runRemedy(paths, err);
-    await repair(paths);
-    expect(readTree(paths.home)).toEqual(before);
-  });
+  test.each(damageCases(['host.json']))(
+    'is not taken for a new one if %s is %s and has no copy',
+    async (file, damage) => {
+      rmSync(join(paths.state, 'copies'), { recursive: true });
+      damages[damage](join(paths.home, file));
+      const { code, err } = await runCommand(['certs', 'check-expiration', '--home', paths.home], { folder });
+      expect([code, err]).toEqual([1, expect.stringContaining(join(paths.home, file))]);
+      runRemedy(paths, err);
+      await repair(paths);
+      expect(readTree(paths.home)).toEqual(before);
+    },
+  );
 });
 
-test('flags of up replace records that are lost with their copies', async () => {
+test.for(['empty', 'missing'] as const)('flags of up replace a record that is %s and has no copy', async (damage) => {
   const { paths, host } = hosts.up;
   rmSync(join(paths.state, 'copies'), { recursive: true });
-  for (const file of ['settings.json', 'state/runtime.json']) damages.empty(join(paths.home, file));
-  await expect(repairBeforeUp(paths, {})).rejects.toThrow(/settings.json is empty; run .* --config FILE/);
-  expect(() => readUpRuntime(paths)).toThrow(/runtime.json is empty; run .* --container-runtime=/);
+  damages[damage](join(paths.home, 'host.json'));
+  // `down` needs no record.
+  expect(readJoinedHost(paths)).toBeUndefined();
+  await expect(repairBeforeUp(paths, {})).rejects.toThrow(/host.json is \w+; run .* --config FILE/);
   await repairBeforeUp(paths, { settings: host, runtimeEndpoint });
-  expect([readUpSettings(paths).cluster, readUpRuntime(paths)]).toEqual([host.cluster, runtimeEndpoint]);
+  expect(readHost(paths)).toMatchObject({ cluster: host.cluster, runtimeEndpoint });
+});
+
+test('flags of up replace the damaged records of version 0.3.0', async () => {
+  const { paths, host } = hosts.up;
+  for (const file of ['host.json', 'state/copies']) rmSync(join(paths.home, file), { recursive: true });
+  for (const file of ['settings.json', 'state/runtime.json']) writeFileSync(join(paths.home, file), '');
+  await expect(repairBeforeUp(paths, {})).rejects.toThrow(/settings.json is empty; run .* --config FILE/);
+  await expect(repairBeforeUp(paths, { settings: host })).rejects.toThrow(
+    /runtime.json is empty; run .* --container-runtime=/,
+  );
+  await repairBeforeUp(paths, { runtimeEndpoint });
+  expect(readHost(paths)).toMatchObject({ cluster: host.cluster, runtimeEndpoint });
 });
 
 test('a cluster of the first version, which had no records, gets the default settings', async () => {
   const { paths } = hosts.up;
-  for (const file of ['settings.json', 'state/runtime.json', 'state/copies'])
+  for (const file of ['host.json', 'state/images.json', 'state/copies'])
     rmSync(join(paths.home, file), { recursive: true });
   await repairBeforeUp(paths, {});
-  writeUpRuntime(paths, runtimeEndpoint);
-  expect(readUpSettings(paths)).toEqual({ cluster: defaultClusterConfiguration() });
+  recordImage(paths, 'wherry/cluster-dns:1');
+  expect(readHost(paths)?.cluster).toEqual(defaultClusterConfiguration());
+});
+
+test('a host of init without its record and its disk is not taken for one of up, which down would delete', () => {
+  const { paths } = hosts.init;
+  rmSync(paths.state, { recursive: true });
+  damages.empty(join(paths.home, 'host.json'));
+  expect(() => readJoinedHost(paths)).toThrow("take this host's own record");
+});
+
+test.for(['up', 'init'] as const)('the record of %s has a version, and a newer one is refused', (command) => {
+  const { paths, before } = hosts[command];
+  writeFileSync(join(paths.home, 'host.json'), before['host.json']!.replace('"version": 1', '"version": 2'));
+  for (const read of [readHost, readJoinedHost, isUpHost])
+    expect(() => read(paths)).toThrow('host.json has version 2, but this program reads only version 1');
 });
 
 test('a service file without a copy is made from host.json, and a stopped host stays stopped', async () => {
@@ -165,14 +193,17 @@ async function setUp(command: 'up' | 'init') {
   const keys = { name: 'encryption-provider-config', value: join(paths.config, 'encryption.yaml') };
   const cluster = { ...defaultClusterConfiguration(), apiServer: { extraArgs: [keys] } };
   const node = { nodeName: 'a', nodeIp: '192.0.2.1', runtimeEndpoint, cluster };
-  const host: Host = command === 'up' ? singleHost(1, { cluster }) : { ...firstControlPlane(node), complete: true };
+  const host: Host =
+    command === 'up'
+      ? singleHost(1, { cluster }, undefined, runtimeEndpoint)
+      : { ...firstControlPlane(node), complete: true };
   const now = new Date();
   const { ca } = await ensureControlPlaneCertificates(paths, host, now);
   const contents = { ca, nodeName: host.nodeName, servers: ['https://a:6443', 'https://b:6443'], now };
   if (command === 'up') {
     await writeKubeconfigs(paths, contents);
-    writeUpSettings(paths, host);
-    writeUpRuntime(paths, runtimeEndpoint);
+    writeHost(paths, host);
+    recordImage(paths, 'wherry/cluster-dns:1');
     mergeIntoUserKubeconfig(paths);
   } else {
     await writeKubeconfigs(paths, contents, ['admin', 'controller-manager', 'scheduler']);

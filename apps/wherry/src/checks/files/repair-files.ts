@@ -1,13 +1,14 @@
 import { CliError } from '@wherry/command-line';
 import { hasHadKeys } from '../../certs/lost-keys.ts';
-import { type Host, isSingleHost } from '../../config/host.ts';
+import type { Host } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
-import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import type { Damage } from '../../host/files/record-file.ts';
 import type { Finding } from '../../host/finding.ts';
+import { findCompleteHost } from '../../host/host.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
-import { findCompleteHost } from '../../host/single-host.ts';
 import { findDamagedCredentials } from './damaged-credentials.ts';
 import {
   copyRecord,
@@ -84,12 +85,12 @@ function readsAny(args: readonly string[], damaged: readonly Pick<Damage, 'files
 
 function findDamage(paths: ClusterPaths, host: Host): Damage[] {
   // The first `up` may have been interrupted.
-  if (isSingleHost(host) && !hasHadKeys(paths)) return [];
+  if (setupOf(host).command === 'up' && !hasHadKeys(paths)) return [];
   return [
     ...findDamagedRecords(paths, host),
     ...findDamagedCredentials(paths, host),
     ...findLostSettingsFiles(paths, host),
     ...findLostServices(paths, host),
-    ...(isSingleHost(host) ? [] : (chooseServiceManager(paths).findDamagedUnits?.() ?? [])),
+    ...(chooseDaemonManager(paths, host).findDamagedUnits?.() ?? []),
   ];
 }

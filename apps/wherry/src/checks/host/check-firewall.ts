@@ -2,6 +2,7 @@ import { networkInterfaces } from 'node:os';
 import { familyOf, formatCidr, mustParseCidr, networkOf, parseIp, runProgram } from '@wherry/basics';
 import { parseRanges } from '../../config/cluster-ranges.ts';
 import type { Host } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import type { Finding } from '../../host/finding.ts';
 import { listAddresses, type NodeAddresses } from '../../host/network/node-addresses.ts';
 import {
@@ -26,7 +27,7 @@ export async function checkFirewall(
     const pods = parseRanges(host.cluster.networking.podSubnet).find((range) => range.family === family);
     if (pods === undefined || parseIp(address) === undefined) continue;
     const ranges = { podRange: formatCidr(networkOf(pods)), hostRange: segmentOf(address) };
-    const isAlone = host.localControlPlanes !== undefined;
+    const isAlone = !setupOf(host).hasOtherHosts;
     // In a tunnel, packets of hosts have addresses in the range of pods.
     const isRouted = !isAlone && host.cluster.podNetwork.backend === 'host-gw';
     const found = (await gatherFirewalld(address, ranges, isRouted)) ?? (await gatherUfw(ranges));

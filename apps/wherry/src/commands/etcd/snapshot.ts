@@ -5,8 +5,9 @@ import { type CommandSpec, defineCommand, list, string, UsageError } from '@wher
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import { controlPlaneAt } from '../../config/control-plane.ts';
 import { hostControlPlane } from '../../config/host.ts';
-import { apiserverDataFolder, readHost } from '../../host/host.ts';
+import { readJoinedHost } from '../../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { apiserverDataFolder } from '../../host/store-folders.ts';
 import { openSnapshot } from '../../store/backups/archive.ts';
 import { formatMemberId } from '../../store/etcd-client.ts';
 import { writePrivateFile, readStore } from '../../store/read-store.ts';
@@ -89,7 +90,7 @@ async function requireOldStoreStopped(
   initialCluster: Record<string, string[]>,
 ): Promise<void> {
   const paths = pathsAround(dataDirectory);
-  const host = dataDirectory === apiserverDataFolder(paths, { name: 'apiserver' }) ? readHost(paths) : undefined;
+  const host = dataDirectory === apiserverDataFolder(paths, { name: 'apiserver' }) ? readJoinedHost(paths) : undefined;
   if (host === undefined) return;
   const { snapshotStatus } = await import('@wherry/store/backup');
   const { findOtherControlPlanes, requireOthersStopped } = await import('../../life-cycle/restore/living-cluster.ts');
@@ -109,7 +110,7 @@ function pathsAround(dataDirectory: string): ClusterPaths {
 
 /** Returns the member of this host. */
 function thisHostAlone(dataDirectory: string): Record<string, string[]> {
-  const host = readHost(pathsAround(dataDirectory));
+  const host = readJoinedHost(pathsAround(dataDirectory));
   const { member, peerUrl } = host === undefined ? controlPlaneAt(0, hostname().toLowerCase()) : hostControlPlane(host);
   return { [member]: [peerUrl] };
 }

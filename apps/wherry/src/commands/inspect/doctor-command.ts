@@ -19,18 +19,19 @@ import { type Host, requiredPorts } from '../../config/host.ts';
 import { withNetworkFlags } from '../../config/network-flags.ts';
 import { proxyModeProblems } from '../../config/proxy-mode.ts';
 import type { Settings } from '../../config/settings.ts';
+import { setupOf } from '../../config/setup.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
-import { listeningRuntime, readUpRuntime } from '../../host/choose-runtime.ts';
+import { listeningRuntime } from '../../host/choose-runtime.ts';
 import { checkKubeletLink } from '../../host/files/kubelet-link.ts';
 import type { Finding } from '../../host/finding.ts';
-import { countControlPlanes, readHost } from '../../host/host.ts';
+import { readHost, findCompleteHost, isUpHost } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { anyOwnAddress, ownAddresses } from '../../host/network/host-address.ts';
 import { listAddresses, type NodeAddresses, splitAddresses } from '../../host/network/node-addresses.ts';
 import { type ClusterPaths, clusterPaths, defaultDockerEndpoint } from '../../host/paths.ts';
 import { findRunningDaemons } from '../../host/processes/running-daemons.ts';
 import { requireRoot } from '../../host/requirements.ts';
-import { findCompleteHost, readUpSettings } from '../../host/single-host.ts';
+import { countControlPlanes } from '../../host/store-folders.ts';
 import { givenRuntime, runtimeFlags } from '../flags.ts';
 import { outputFlags, printTable } from '../output.ts';
 
@@ -62,24 +63,25 @@ each host.`,
     if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
     const paths = clusterPaths(flags.home || undefined);
     if (flags.cis) return await checkCisBenchmark(invocation, paths);
-    const { host, findings: recordFindings } = readKnownHost(paths);
-    const { settings, findings: settingsFindings } = readKnownSettings(paths, host);
-    recordFindings.push(...settingsFindings);
+    const { host, isUp, findings: recordFindings } = readKnownHost(paths);
+    const settings: Settings = host ?? { cluster: defaultClusterConfiguration() };
     const cluster = withNetworkFlags(settings.cluster, { proxyMode: flags['proxy-mode'] || undefined });
     failOnProblems(proxyModeProblems(cluster));
     const defaults = hostOrDefaults(host, cluster, splitAddresses(flags['node-ip'] || undefined));
     const role = host?.role ?? 'control-plane';
+    const localControlPlanes = isUp ? countControlPlanes(paths) : undefined;
     const machine = await checkMachine({
       paths,
       role,
       kubeletExtraArgs: settings.kubeletExtraArgs,
       nodeName: flags['node-name'] || defaults.nodeName,
       nodeIp: defaults.nodeIp,
-      runtimeEndpoint: givenRuntime(flags) ?? host?.runtimeEndpoint ?? (await runtimeWithoutRecord(paths)),
+      // A runtime that hangs is chosen too, so that the check of the runtime reports it.
+      runtimeEndpoint:
+        givenRuntime(flags) ?? host?.runtimeEndpoint ?? (await listeningRuntime()) ?? defaultDockerEndpoint,
       ports: requiredPorts(role),
-      evictsForDisk: host !== undefined || countControlPlanes(paths) === 0,
+      evictsForDisk: setupOf({ localControlPlanes }).evictsForDisk,
     });
-    const localControlPlanes = (host === undefined && countControlPlanes(paths)) || undefined;
     const forCluster = await checkMachineForCluster({ ...defaults, role, cluster, localControlPlanes }, machine.engine);
     const asMember = (
       await Promise.all([checkClocks(paths), checkAsMember(paths, recordFindings.length === 0)])
@@ -100,32 +102,14 @@ each host.`,
   },
 });
 
-/** A runtime that hangs is chosen too, so that the check of the runtime reports it. */
-async function runtimeWithoutRecord(paths: ClusterPaths): Promise<string> {
-  const recorded = process.getuid?.() === 0 ? readUpRuntime(paths) : undefined;
-  return recorded ?? (await listeningRuntime()) ?? defaultDockerEndpoint;
-}
-
-function readKnownHost(paths: ClusterPaths): { host: Host | undefined; findings: Finding[] } {
+function readKnownHost(paths: ClusterPaths): { host?: Host | undefined; isUp: boolean; findings: Finding[] } {
+  const isUp = isUpHost(paths);
   try {
-    return { host: readHost(paths), findings: [] };
+    return { host: readHost(paths), isUp, findings: [] };
   } catch (error) {
-    const problem = (error as Error).message;
-    return {
-      host: undefined,
-      findings: [{ check: 'record', ok: false, fatal: true, problem }],
-    };
-  }
-}
-
-/** Returns the settings of this host's cluster, or the default ones. */
-function readKnownSettings(paths: ClusterPaths, host: Host | undefined): { settings: Settings; findings: Finding[] } {
-  try {
-    return { settings: host ?? readUpSettings(paths), findings: [] };
-  } catch (error) {
-    const damage = { check: 'settings', ok: false, fatal: true, problem: (error as Error).message };
-    // Only root can read the settings of `up`.
-    return { settings: { cluster: defaultClusterConfiguration() }, findings: process.getuid?.() === 0 ? [damage] : [] };
+    // Only root can read the record. The defaults describe a host of `up` well enough.
+    if (isUp && process.getuid?.() !== 0) return { isUp, findings: [] };
+    return { isUp, findings: [{ check: 'record', ok: false, fatal: true, problem: (error as Error).message }] };
   }
 }
 
@@ -136,7 +120,7 @@ function hostOrDefaults(
   given: readonly string[],
 ): NodeAddresses & Pick<Host, 'nodeName'> {
   const known =
-    host === undefined
+    host === undefined || !setupOf(host).keepsAddress
       ? familiesOf(networking).flatMap((family) => ownAddresses(family)[0]?.address ?? [])
       : listAddresses(host);
   const [nodeIp = anyOwnAddress() ?? 'none', secondaryNodeIp] = given.length > 0 ? given : known;

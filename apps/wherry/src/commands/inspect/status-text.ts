@@ -78,8 +78,8 @@ function backupsText(backups: ClusterStatus['backups'], ageText: (date: Date | u
     b.sizeBytes === undefined ? '' : formatBytes(b.sizeBytes),
     b.problem ?? '',
   ]);
-  const notes = new Set(backups.items?.flatMap(({ note }) => (note === undefined ? [] : [`  ${note}\n`])));
-  return text + [...notes].join('');
+  const notes = (backups.items ?? []).flatMap(({ note }) => note?.split('\n') ?? []);
+  return text + notes.map((note) => `  ${note}\n`).join('');
 }
 
 function findingRow({ check, ok, fatal, found, problem, remedy }: Finding): string[] {

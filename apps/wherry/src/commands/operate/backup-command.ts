@@ -7,9 +7,8 @@ import { bool, CliError, defineCommand, string, UsageError } from '@wherry/comma
 import { goneDirectoryProblem } from '@wherry/store/backup-directory';
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import { describeVolume } from '../../host/files/local-volumes.ts';
-import { readHost } from '../../host/host.ts';
+import { readHost, requireHost } from '../../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import { requireHost } from '../../host/single-host.ts';
 import { bytesReservedForPods, chooseVolumes } from '../../life-cycle/backups/choose-volumes.ts';
 import { describeOmitted, omittingFailedVolumes } from '../../life-cycle/backups/omit-volumes.ts';
 import { runScheduledBackup } from '../../life-cycle/backups/scheduled-backup.ts';
@@ -94,6 +93,6 @@ function describeContent(hasStore: boolean, volumes: readonly VolumeRecord[]): s
 function backUpAsScheduled(paths: ClusterPaths): Promise<string> {
   const host = requireHost(paths);
   const schedule = scheduleOf(paths, host);
-  if (schedule === undefined) throw new CliError('this host has no scheduled backups with keys or volumes');
+  if (schedule === undefined) throw new CliError('this host has no scheduled backups');
   return runScheduledBackup(paths, host, schedule);
 }

@@ -30,10 +30,10 @@ import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { healthProblem, waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { hasUpServices } from '../../daemons/service-files.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
+import { findCompleteHost } from '../../host/host.ts';
 import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
-import { findCompleteHost } from '../../host/single-host.ts';
 import { adminClient } from '../admin-client.ts';
 import { homeFlag, requireArguments } from '../flags.ts';
 

@@ -2,8 +2,10 @@ import { familyOf, readAddressState } from '@wherry/basics';
 import { CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { repairBeforeStart } from '../../checks/files/repair-files.ts';
 import { failOnProblems, newAddressProblems, withPlainErrors } from '../../checks/host-checks.ts';
-import { type Host, isSingleHost } from '../../config/host.ts';
+import type { Host } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
+import { requireHost } from '../../host/host.ts';
 import { requireApi, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { hasAddress } from '../../host/network/host-address.ts';
 import {
@@ -15,7 +17,6 @@ import {
 } from '../../host/network/node-addresses.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
-import { requireHost } from '../../host/single-host.ts';
 import { findNewAddress, useSecondaryAddress } from '../../life-cycle/maintenance/follow-address.ts';
 import { completeMove, moveHost } from '../../life-cycle/maintenance/move-host.ts';
 import { homeFlag } from '../flags.ts';
@@ -39,7 +40,7 @@ planes needs this command, and a majority of the others. Move them one at a time
     if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
     requireRoot('wherry move');
     const paths = clusterPaths(flags.home || undefined);
-    if (isSingleHost(requireHost(paths)))
+    if (!setupOf(requireHost(paths)).keepsAddress)
       throw new CliError('this cluster was started by "wherry up", which uses the current address; run it again');
     using _lock = await lockHost(paths);
     await repairBeforeStart(paths);

@@ -1,9 +1,9 @@
 import { bool, CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';
+import { requireHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
-import { requireHost } from '../../host/single-host.ts';
 import { recover, replaceMember } from '../../life-cycle/restore/recover.ts';
 import { homeFlag } from '../flags.ts';
 import { confirm } from '../output.ts';

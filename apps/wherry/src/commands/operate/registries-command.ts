@@ -1,10 +1,10 @@
 import { CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
+import { findCompleteHost, requireHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { requireRoot } from '../../host/requirements.ts';
-import { findCompleteHost, requireHost } from '../../host/single-host.ts';
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
 import { registriesPath } from '../../runtimes/registries-file.ts';
 

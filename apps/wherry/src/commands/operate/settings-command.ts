@@ -19,8 +19,10 @@ import {
   unsetSettings,
   parseSettings,
   formatSettings,
+  settingNames,
 } from '../../config/change-settings.ts';
 import { daemonNames } from '../../config/extra-args.ts';
+import type { Host } from '../../config/host.ts';
 import type { Settings } from '../../config/settings.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
@@ -33,13 +35,13 @@ const flags = { home: string('Directory of the cluster, if "up", "init" or "join
 async function change(
   home: string,
   out: (text: string) => void,
-  edit: (current: Settings) => Settings | undefined | Promise<Settings | undefined>,
+  edit: (current: Settings, host: Host) => Settings | undefined | Promise<Settings | undefined>,
 ): Promise<void> {
   requireRoot('wherry settings');
   await withPlainErrors(async () => {
     const target = openSettingsTarget(clusterPaths(home || undefined));
     const current = await target.read();
-    const changed = await edit(current);
+    const changed = await edit(current, target.host);
     if (changed !== undefined) out(await applySettings(target, current, changed));
   });
 }
@@ -59,7 +61,7 @@ wherry settings set backup.interval=12h backup.retention=10`,
   flags,
   run: ({ flags: { home }, args, out }) => {
     if (args.length === 0) throw new UsageError('no setting was given');
-    return change(home, out, (current) => setSettings(current, args));
+    return change(home, out, (current, { role }) => setSettings(current, args, role));
   },
 });
 
@@ -70,7 +72,7 @@ const unsetCommand = defineCommand({
   flags,
   run: ({ flags: { home }, args, out }) => {
     if (args.length === 0) throw new UsageError('no setting was given');
-    return change(home, out, (current) => unsetSettings(current, args));
+    return change(home, out, (current, { role }) => unsetSettings(current, args, role));
   },
 });
 
@@ -152,14 +154,15 @@ export const settingsCommand: CommandSpec = defineCommand({
   usage: '[SUBCOMMAND] [flags]',
   description: `Show the settings of the cluster and of this host, or change them.
 
-The names of settings are DAEMON.FLAG, such as apiserver.oidc-issuer-url, and backup.interval, backup.retention,
-backup.directory, backup.keys, backup.volumes and backup.command.
-DAEMON is one of ${daemonNames.join(', ')}, or etcd for the store.
+The flag of a daemon has the name DAEMON.FLAG, such as apiserver.oidc-issuer-url. The store has the name etcd.
 
-Settings of the kubelet, backup.keys, backup.volumes and backup.command apply to this host, and all others to the whole
-cluster. A change restarts only the daemons of this host that it concerns, one at a time. If a daemon does not become
-healthy, the old settings are restored. Then run "wherry settings apply" on the other hosts. New hosts get the settings
-when they join.`,
+  Daemons:             ${settingNames.daemons.join(', ')}
+  Other settings:      ${settingNames.others.join(', ')}
+  Only for this host:  ${settingNames.ofHost.join(', ')}
+
+A change restarts only the daemons of this host that it concerns, one at a time. If a daemon does not become healthy,
+the old settings are restored. After a change for the whole cluster, run "wherry settings apply" on the other hosts.
+New hosts get the settings when they join.`,
   flags,
   subcommands: [setCommand, unsetCommand, addNameCommand, editCommand, applyCommand, flagsCommand],
   run: async ({ flags: { home }, args, out, err }) => {

@@ -2,12 +2,12 @@ import { buildInfo, describeBuild } from '@wherry/build-info';
 import { bool, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';
-import { isSingleHost } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import { formatVersionChange, hostVersions } from '../../daemons/managers/versions.ts';
+import { requireHost } from '../../host/host.ts';
 import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
-import { requireHost } from '../../host/single-host.ts';
 import { up } from '../../life-cycle/create/up.ts';
 import { hostAdminClient } from '../../life-cycle/steps/start-control-plane.ts';
 import { upgradeHost } from '../../life-cycle/upgrade/upgrade-host.ts';
@@ -37,7 +37,8 @@ the disk is already too full.`,
     const paths = clusterPaths(flags.home || undefined);
     const host = requireHost(paths);
     await lockAndRepair(paths);
-    if (!isSingleHost(host)) return out(await withPlainErrors(() => upgradeHost({ paths, host, force: flags.force })));
+    if (setupOf(host).command === 'init')
+      return out(await withPlainErrors(() => upgradeHost({ paths, host, force: flags.force })));
     const before = await versionOfUp(paths);
     await up({ home: flags.home || undefined, demo: false, controlPlanes: undefined, renew: true });
     out(`\n${formatVersionChange(before, describeBuild(await buildInfo()))}\n`);

@@ -19,13 +19,14 @@ import {
   replaceGroup,
 } from '../../certs/users/user-records.ts';
 import { parseEndpoint } from '../../config/cluster-configuration.ts';
-import { httpsUrl, isSingleHost } from '../../config/host.ts';
+import { httpsUrl } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
+import { requireHost } from '../../host/host.ts';
 import { adminName, mastersGroup, readAdminGroup } from '../../host/kubeconfigs/admin-files.ts';
 import { requireApi, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import { requireHost } from '../../host/single-host.ts';
 import { readCaCertificate } from '../../life-cycle/steps/start-control-plane.ts';
 import { adminClient, adminServers } from '../admin-client.ts';
 import { homeFlag, requireArguments } from '../flags.ts';
@@ -156,6 +157,6 @@ async function replaceAdmin(client: RestClient, paths: ClusterPaths): Promise<st
   if (!isOwnCluster) return done;
   using _lock = await lockHost(paths);
   await withHostClient(paths, (own) => updateAdminKubeconfig(paths, own));
-  const merged = isSingleHost(requireHost(paths)) ? ` and ${mergeIntoUserKubeconfig(paths)}` : '';
+  const merged = setupOf(requireHost(paths)).command === 'up' ? ` and ${mergeIntoUserKubeconfig(paths)}` : '';
   return `${done}This host has it in ${paths.adminKubeconfig}${merged}.\n`;
 }

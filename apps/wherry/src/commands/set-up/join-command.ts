@@ -3,7 +3,7 @@ import { bool, type CommandSpec, defineCommand, list, string, UsageError } from 
 import { withPlainErrors, failOnProblems } from '../../checks/host-checks.ts';
 import { defaultRuntime, runtimeChangeProblems } from '../../host/choose-runtime.ts';
 import { readConfigurationFile } from '../../host/host-defaults.ts';
-import { readHost } from '../../host/host.ts';
+import { readJoinedHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
 import { joinOptions, joinProblems } from '../../life-cycle/create/join-options.ts';
@@ -68,7 +68,7 @@ wherry join 192.0.2.20:6443`,
     const skip = 'discovery-token-unsafe-skip-ca-verification';
     const paths = clusterPaths(flags.home || undefined);
     recoverWorkerRecord(paths);
-    const recorded = readHost(paths);
+    const recorded = readJoinedHost(paths);
     const member = recorded?.complete === true && recorded.role === 'worker' ? recorded : undefined;
     const parsed = joinOptions(
       {

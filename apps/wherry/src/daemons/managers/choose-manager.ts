@@ -1,9 +1,10 @@
 import { existsSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError } from '@wherry/command-line/errors';
-import { type Host, isSingleHost } from '../../config/host.ts';
+import type { Host } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import { unlessFailing } from '../../host/expected-errors.ts';
-import { readHost } from '../../host/host.ts';
+import { readJoinedHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { hasUpServices } from '../service-files.ts';
 import type { DaemonManager, DaemonState } from './daemon-manager.ts';
@@ -29,8 +30,8 @@ export async function selectServices(services: DaemonManager, named: readonly st
 export function chooseDaemonManager(paths: ClusterPaths, host?: Host): DaemonManager {
   // A host that has lost its record can still be stopped.
   const isOfUp = host
-    ? isSingleHost(host)
-    : !existsSync(join(paths.state, 'services')) && readHost(paths) === undefined;
+    ? !setupOf(host).hasServices
+    : !existsSync(join(paths.state, 'services')) && readJoinedHost(paths) === undefined;
   return isOfUp ? upManager(paths, host) : chooseServiceManager(paths);
 }
 

@@ -1,14 +1,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
 import { eventually } from '@wherry/harness/wait';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Component } from '../../config/host.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
-import { readHost } from '../../host/host.ts';
+import { findCompleteHost, readJoinedHost } from '../../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { hasEnded } from '../../host/processes/proc.ts';
 import { readLastLines, readPid, startProcess, supervisorCommandLine } from '../../host/processes/processes.ts';
-import { findCompleteHost } from '../../host/single-host.ts';
 import { stopDaemons } from '../../life-cycle/remove/tear-down.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { hostDaemon } from '../host-daemons.ts';
@@ -84,7 +83,7 @@ test('the daemons of version 0.2 are adopted, and its watchdog ends', async () =
   expect(await ensure('apiserver')).toBe('already running');
   expect([await started('apiserver'), await started('kube-proxy')]).toEqual(pids);
   expect(hasEnded(watchdog)).toBe(true);
-  expect(readHost(paths)).toBeUndefined();
+  expect(readJoinedHost(paths)).toBeUndefined();
   await crashAndReturn('kube-proxy');
   await down();
   expect(runningSupervisor(paths)).toBeUndefined();

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import type { Host, Component } from '../../config/host.ts';
-import { countControlPlanes } from '../../host/host.ts';
+import { singleHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import {
   daemonCommandLine,
@@ -10,7 +10,7 @@ import {
   stopProcess,
   stopOldWatchdog,
 } from '../../host/processes/processes.ts';
-import { singleHost } from '../../host/single-host.ts';
+import { countControlPlanes } from '../../host/store-folders.ts';
 import { hostDaemons } from '../host-daemons.ts';
 import { readServiceFiles, serviceFileFor, upServiceFolder, writeServiceFile } from '../service-files.ts';
 import { runningSupervisor } from '../supervisor/supervisor-state.ts';

@@ -4,8 +4,8 @@ import { beforeEach, expect, test } from 'vitest';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { singleHost } from '../host.ts';
 import { type ClusterPaths, clusterPaths } from '../paths.ts';
-import { singleHost } from '../single-host.ts';
 import { checkKubeletLink, createKubeletLink, removeKubeletLink } from './kubelet-link.ts';
 
 let folder: string;

@@ -6,8 +6,8 @@ import { evictionThresholdBytes } from '../../checks/eviction-check.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { describeVolume, listLocalVolumes } from '../../host/files/local-volumes.ts';
 import { realPathOf } from '../../host/files/mounts.ts';
+import { findCompleteHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { findCompleteHost } from '../../host/single-host.ts';
 
 /** Returns the volumes for a backup in a folder: all of this host, or that of one claim. */
 export function chooseVolumes(paths: ClusterPaths, folder: string, claim?: string): VolumeRecord[] {

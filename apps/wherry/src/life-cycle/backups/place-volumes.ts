@@ -3,10 +3,10 @@ import { shellWord } from '@wherry/basics';
 import { isStatusReason } from '@wherry/command-line';
 import { failOnProblems } from '../../checks/host-checks.ts';
 import { describeVolume, isClaimDirectory, listLocalVolumes } from '../../host/files/local-volumes.ts';
+import { findCompleteHost } from '../../host/host.ts';
 import { openHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { findCompleteHost } from '../../host/single-host.ts';
 import { type BackupManifest, volumeEntry } from '../../store/backups/archive.ts';
 import { ofClaim } from './choose-volumes.ts';
 

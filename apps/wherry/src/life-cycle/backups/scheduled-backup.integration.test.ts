@@ -8,6 +8,7 @@ import { checkBackups } from '../../checks/cluster/check-backups.ts';
 import { writeHost } from '../../host/host.ts';
 import { isBackupDue } from '../../store/backups/schedule.ts';
 import { HostWithVolumes } from '../../testing/host-with-volumes.ts';
+import { openDirectoryForKeys } from './backup-directory.ts';
 
 let host: HostWithVolumes;
 let volume: string;
@@ -108,4 +109,12 @@ test('the other volumes are saved without one that fails, whose last copy stays'
   await backUp('06T08');
   expect(savedTimes()).toEqual(['04T08', '05T08', '06T08']);
   expect((await health()).problem).toBeUndefined();
+});
+
+test('the backup after a CA rotation stays out of a directory that was chosen for backups without keys', async () => {
+  const { paths, record, directory } = host;
+  expect(await openDirectoryForKeys(paths, { ...record, hostBackup: { directory } })).toBe(
+    join(paths.state, 'backups'),
+  );
+  expect(await openDirectoryForKeys(paths, { ...record, hostBackup: { directory, keys: true } })).toBe(directory);
 });

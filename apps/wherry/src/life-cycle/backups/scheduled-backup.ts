@@ -1,10 +1,12 @@
+import { createReadStream } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { VolumeRecord } from '@wherry/api';
 import { checkOnlyRootCanWrite, type ProgramError, runProgram } from '@wherry/basics';
-import { addBackup, identifyCluster } from '@wherry/store/backup';
+import { addBackup, identifyCluster, snapshotStatus } from '@wherry/store/backup';
 import { findReplacementProblems } from '../../checks/check-restart.ts';
 import { missingDataProblem } from '../../checks/cluster/check-backups.ts';
+import { makesArchives } from '../../config/backup-settings.ts';
 import { controlPlanesOf, type Host } from '../../config/host.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
@@ -39,7 +41,7 @@ export async function runScheduledBackup(
   try {
     const path = existing ?? (await save(paths, host, schedule));
     // The command may move the file away.
-    const manifest = await readManifest(path);
+    const manifest = makesArchives(schedule) ? await readManifest(path) : undefined;
     if (schedule.command !== undefined) await runCommand(schedule.command, path);
     const { omitted = [] } = manifest ?? {};
     isPartial = omitted.length > 0;
@@ -57,19 +59,31 @@ async function save(paths: ClusterPaths, host: Host, schedule: BackupSchedule): 
   const problem = missingDataProblem(paths);
   if (problem !== undefined) throw new Error(problem);
   const directory = await openBackupDirectory(paths, host);
+  if (!makesArchives(schedule)) return addSnapshot(paths, host, schedule);
   const volumes = schedule.volumes ? chooseVolumes(paths, directory) : [];
   return omittingFailedVolumes(paths, { volumes, hasStore: host.role !== 'worker' }, async (selection) => {
     const warnings: string[] = [];
     const source = { ...selection, now: new Date(), warn: (message: string) => warnings.push(message) };
-    const path = await addToDirectory(paths, host, schedule, source);
+    const path = await addArchive(paths, host, schedule, source);
     for (const warning of warnings) new Progress().warn(warning);
     await writeBackupRecord(paths, { warnings: warnings.slice(0, maxRecordedWarnings) });
     return path;
   });
 }
 
-/** Adds a backup to the directory of a schedule, and deletes expired ones. */
-async function addToDirectory(
+/** Adds a snapshot of the store, which has no keys, to the directory of a schedule, and deletes expired ones. */
+function addSnapshot(paths: ClusterPaths, host: Host, schedule: BackupSchedule): Promise<string> {
+  const verify = (path: string) => snapshotStatus(createReadStream(path));
+  const identify = (path: string) => identifyCluster(createReadStream(path));
+  return addBackup({ ...schedule, verify, identify }, readOwnStore(paths, host));
+}
+
+function readOwnStore({ pki }: ClusterPaths, host: Host): AsyncIterable<Uint8Array> {
+  return readStore({ pki, endpoints: controlPlanesOf(host).map(({ clientUrl }) => clientUrl) });
+}
+
+/** Adds a file of `wherry backup` to the directory of a schedule, and deletes expired ones. */
+async function addArchive(
   paths: ClusterPaths,
   host: Host,
   schedule: BackupSchedule,
@@ -78,13 +92,12 @@ async function addToDirectory(
   const { directory } = schedule;
   const reservedBytes = source.volumes.length > 0 ? bytesReservedForPods(paths, directory) : 0;
   const rotation = { ...schedule, reservedBytes, needed: await findLastCopies(schedule, source.omitted) };
-  const [plane] = controlPlanesOf(host);
-  if (plane === undefined) {
+  if (host.role === 'worker') {
     const readAuthority = async (path: string) => (await readManifest(path))?.authority;
     return addBackup({ ...rotation, verify: verifyBackup, identify: readAuthority }, makeVolumeBackup(paths, source));
   }
   await requireWorkingKeys(paths, host);
-  const store = readStore({ pki: paths.pki, endpoints: [plane.clientUrl] });
+  const store = readOwnStore(paths, host);
   const verify = (path: string) => verifyRestorable(path, paths);
   const identify = (path: string) => identifyCluster(readStoreSnapshot(path));
   return addBackup(

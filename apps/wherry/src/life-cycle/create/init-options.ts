@@ -4,25 +4,21 @@ import {
   type ClusterConfiguration,
   defaultClusterConfiguration,
   type PodNetworkBackend,
-  configurationProblems,
 } from '../../config/cluster-configuration.ts';
 import type { ConfigurationFile, InitConfiguration } from '../../config/configuration-file.ts';
-import { type ExtraArg, extraArgsProblems } from '../../config/extra-args.ts';
 import { type NetworkFlags, withNetworkFlags } from '../../config/network-flags.ts';
-import { removeEmptyFields } from '../../config/settings.ts';
+import { removeEmptyFields, type Settings, settingsProblems } from '../../config/settings.ts';
 import { runtimeProblems, toSocketUrl } from '../../host/choose-runtime.ts';
 import { givenAddressProblems, splitAddresses } from '../../host/network/node-addresses.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 
-export interface InitOptions {
+export interface InitOptions extends Settings {
   paths: ClusterPaths;
   nodeName: string;
   /** The addresses of this host that a flag or the configuration file gave. The others are detected. */
   givenIps: readonly string[];
   /** URL of the socket of the container runtime, with the scheme unix://. */
   runtimeEndpoint: string;
-  cluster: ClusterConfiguration;
-  kubeletExtraArgs?: ExtraArg[] | undefined;
   uploadCerts: boolean;
   certificateKey: string | undefined;
   token: string | undefined;
@@ -79,11 +75,10 @@ export function initOptions(
 
 /** Returns the problems of the options that do not depend on the host. */
 export function initProblems(options: ReturnType<typeof initOptions>): string[] {
-  const { cluster, token, tokenTtlMs, certificateKey } = options;
+  const { token, tokenTtlMs, certificateKey } = options;
   return [
     ...hostProblems(options),
-    ...configurationProblems(cluster),
-    ...extraArgsProblems({ kubelet: options.kubeletExtraArgs ?? [] }),
+    ...settingsProblems(options),
     ...(token === undefined || bootstrapTokenPattern.test(token)
       ? []
       : [

@@ -15,6 +15,7 @@ import { addressesInRanges, failOnProblems } from '../../checks/host-checks.ts';
 import { apiPort, apiserverUrls, rangeConflicts, withoutOwnEndpoint } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { hostControlPlane, type Host } from '../../config/host.ts';
+import { type Settings, settingsOf } from '../../config/settings.ts';
 import { writeHost } from '../../host/host.ts';
 import { hostNetworks } from '../../host/network/host-address.ts';
 import { chooseAddresses, type NodeAddresses, waitForAddresses } from '../../host/network/node-addresses.ts';
@@ -83,13 +84,12 @@ export async function init(options: InitOptions): Promise<string> {
 
 /** Describes a host that is the only member of its store. */
 export function firstControlPlane(
-  options: NodeAddresses &
-    Pick<Host, 'nodeName' | 'followsAddress' | 'runtimeEndpoint' | 'kubeletExtraArgs' | 'cluster' | 'hostBackup'>,
+  options: NodeAddresses & Settings & Pick<Host, 'nodeName' | 'followsAddress' | 'runtimeEndpoint'>,
 ): Host {
-  const { nodeName, nodeIp, secondaryNodeIp, followsAddress, runtimeEndpoint, kubeletExtraArgs, cluster } = options;
+  const { nodeName, nodeIp, secondaryNodeIp, followsAddress, runtimeEndpoint } = options;
   const store = { initialCluster: [`${nodeName}=${hostControlPlane(options).peerUrl}`], state: 'new' as const };
-  const node = { nodeName, nodeIp, secondaryNodeIp, followsAddress, runtimeEndpoint, kubeletExtraArgs };
-  return { role: 'control-plane', ...node, cluster, hostBackup: options.hostBackup, store, complete: false };
+  const node = { nodeName, nodeIp, secondaryNodeIp, followsAddress, runtimeEndpoint };
+  return { role: 'control-plane', ...node, ...settingsOf(options), store, complete: false };
 }
 
 interface FirstStart {

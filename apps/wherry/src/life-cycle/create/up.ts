@@ -18,20 +18,21 @@ import {
 } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { desiredControlPlanes } from '../../config/control-plane.ts';
-import type { Component } from '../../config/host.ts';
+import type { Component, Host } from '../../config/host.ts';
 import { type NetworkFlags, networkFlagProblems, withNetworkFlags } from '../../config/network-flags.ts';
-import type { Settings } from '../../config/settings.ts';
+import { type Settings, settingsOf } from '../../config/settings.ts';
 import { warmCompileCache } from '../../daemons/compile-cache.ts';
-import { readUpRuntime, runtimeChangeProblems, runtimeProblems, writeUpRuntime } from '../../host/choose-runtime.ts';
+import { runningSupervisor } from '../../daemons/supervisor/supervisor-state.ts';
+import { runtimeChangeProblems, runtimeProblems } from '../../host/choose-runtime.ts';
 import { lockHost, isHostLocked } from '../../host/files/host-lock.ts';
-import { countControlPlanes, readHost } from '../../host/host.ts';
+import { readHost, singleHost, readJoinedHost, writeHost, updateHost } from '../../host/host.ts';
 import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { hostNetworks } from '../../host/network/host-address.ts';
 import { chooseAddresses, waitForAddresses } from '../../host/network/node-addresses.ts';
-import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { clusterPaths } from '../../host/paths.ts';
 import { Progress, runInBackground } from '../../host/progress.ts';
 import { playHint, requireRootOnLinux } from '../../host/requirements.ts';
-import { readUpSettings, writeUpSettings, singleHost } from '../../host/single-host.ts';
+import { countControlPlanes } from '../../host/store-folders.ts';
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
 import { chooseUpRuntime, ensurePrograms, ensureRuntime, runtimeTitle } from '../../runtimes/ensure-runtime.ts';
 import { describeStoreStatus } from '../../store/join-store.ts';
@@ -75,15 +76,17 @@ export interface UpOptions {
 export async function up(options: UpOptions): Promise<void> {
   requireRootOnLinux('up');
   const paths = clusterPaths(options.home);
-  failOnProblems([multiHostConflict(readHost(paths)) ?? []].flat());
+  failOnProblems([multiHostConflict(readJoinedHost(paths)) ?? []].flat());
   requireStore(paths);
   await repairBeforeUp(paths, options);
   const existingCount = countControlPlanes(paths);
   const controlPlanes = desiredControlPlanes(options.controlPlanes, existingCount);
-  const recorded = readUpRuntime(paths);
+  const before = readHost(paths);
+  const recorded = before?.runtimeEndpoint;
   const runtime = options.runtimeEndpoint ?? recorded ?? (await chooseUpRuntime());
   failOnProblems([...runtimeProblems(runtime), ...runtimeChangeProblems(runtime, recorded, 'down')]);
-  const settings = chooseSettings(paths, options, existingCount === 0);
+  const current = before ?? { cluster: defaultClusterConfiguration() };
+  const settings = chooseSettings(current, options, existingCount === 0);
   await checkUpHost(settings.cluster, existingCount === 0);
   const host = singleHost(controlPlanes, settings, undefined, runtime);
   await checkHostFlags(paths, host);
@@ -96,30 +99,32 @@ export async function up(options: UpOptions): Promise<void> {
   } catch (error) {
     throw new Error(`${(error as Error).message}\n${playHint()}`);
   }
-  writeUpRuntime(paths, runtime);
+  // `down` needs the runtime, even if the next steps fail.
+  if (existingCount === 0) writeHost(paths, { ...host, ...settingsOf(current) });
   await warnAboutHost(paths, host, progress);
   await checkClusterNetwork(host, [], progress);
   await applyRegistries(progress, paths, runtime);
   // Daemons read their kubeconfig only once, so they must be restarted to know additional apiservers.
   const isExpanding = existingCount > 0 && controlPlanes > existingCount;
-  const hasOtherNames = existingCount > 0 && needsOtherNames(host, readUpSettings(paths).cluster);
+  const hasOtherNames = existingCount > 0 && needsOtherNames(host, current.cluster);
   const mustRestart = ({ app }: Component): boolean =>
     options.renew === true || (app === 'apiserver' ? hasOtherNames : isExpanding);
   const context = { ...beginSetup(paths, host, progress), mustRestart };
   // A new cluster had no folder for the lock, which keeps the supervisor from repairing what is not set up yet.
   using _firstLock = isHostLocked(paths) ? undefined : await lockHost(paths);
   // The ranges belong to the data of the store, so they are recorded before it exists.
-  if (existingCount === 0)
-    writeUpSettings(paths, { cluster: { ...defaultClusterConfiguration(), networking: host.cluster.networking } });
+  if (existingCount === 0) writeHost(paths, withOnlyRanges(host));
   await prepareControlPlane(context);
   await progress.step('compile cache', () => warmCompileCache());
   await checkPendingRestarts(context);
   await context.daemons.replaceSupervisor({ always: true });
+  // Only now can the files of an older version become host.json: see `updateHost`.
+  if (before?.complete && runningSupervisor(paths) === undefined) writeHost(paths, { ...host, ...settingsOf(before) });
   await startApiservers(context);
   const demoImageBuilt = options.demo ? runInBackground(context.images.base().then(buildDemoImage)) : undefined;
   await startDaemons(context, ['controller-manager', 'scheduler', 'kubelet', 'kube-proxy']);
   // Settings with which a daemon does not start are not used again.
-  writeUpSettings(paths, host);
+  updateHost(paths, host);
   if (controlPlanes > 1) await progress.step('store', () => describeStoreStatus(paths));
   await using admin = hostAdminClient(paths);
   await waitForNode(context, admin);
@@ -144,12 +149,17 @@ export async function checkUpHost(cluster: ClusterConfiguration, isNew: boolean)
 }
 
 /** @throws {CliError} if the settings are invalid, or change the ranges of an existing cluster */
-function chooseSettings(paths: ClusterPaths, { settings, network = {} }: UpOptions, isNew: boolean): Settings {
-  const given = settings ?? readUpSettings(paths);
+function chooseSettings(current: Settings, { settings, network = {} }: UpOptions, isNew: boolean): Settings {
+  const given = settings ?? current;
   const cluster = withNetworkFlags(given.cluster, network);
   failOnProblems([...configurationProblems(cluster), ...networkFlagProblems(cluster, network)]);
-  if (!isNew) failOnProblems(rangeChangeProblems(readUpSettings(paths).cluster, cluster));
-  return { ...given, ...(isNew ? { cluster } : withGivenCluster(readUpSettings(paths), cluster)) };
+  if (!isNew) failOnProblems(rangeChangeProblems(current.cluster, cluster));
+  return { ...withGivenCluster(current, cluster), kubeletExtraArgs: given.kubeletExtraArgs };
+}
+
+function withOnlyRanges(host: Host): Host {
+  const cluster = { ...defaultClusterConfiguration(), networking: host.cluster.networking };
+  return { ...host, ...settingsOf({ cluster }) };
 }
 
 async function runDemo(

@@ -1,5 +1,5 @@
+import { findCompleteHost } from '../../host/host.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
-import { findCompleteHost } from '../../host/single-host.ts';
 
 /** Time after a restore or recovery in which a host looks for its old cluster by itself. */
 const searchMs = 30 * 86_400_000;

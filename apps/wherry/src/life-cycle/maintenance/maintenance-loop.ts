@@ -1,9 +1,9 @@
 import { runProgram, pause } from '@wherry/basics';
 import { hasLostParts, hasLostSecondaryAddress, mustMove } from '../../checks/lost-parts.ts';
 import { isHostLocked } from '../../host/files/host-lock.ts';
+import { findCompleteHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { wherryCommandLine } from '../../host/processes/processes.ts';
-import { findCompleteHost } from '../../host/single-host.ts';
 import { isBackupDue } from '../../store/backups/schedule.ts';
 
 const firstPauseMs = 5_000;

@@ -18,9 +18,9 @@ import type { Host } from '../../config/host.ts';
 import { findLostApiserverLists } from '../../daemons/apiserver-lists.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import type { DaemonState } from '../../daemons/managers/daemon-manager.ts';
+import { findCompleteHost } from '../../host/host.ts';
 import { openHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { findCompleteHost } from '../../host/single-host.ts';
 import { isBackupDue } from '../../store/backups/schedule.ts';
 
 /** Time that the owner has to restart a daemon after changing its certificate. */

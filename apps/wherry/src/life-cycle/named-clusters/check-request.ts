@@ -6,11 +6,10 @@ import { configurationProblems, defaultClusterConfiguration } from '../../config
 import { type ClusterRanges, malformedRanges, parseRanges } from '../../config/cluster-ranges.ts';
 import { type NetworkFlags, networkFlagProblems, withNetworkFlags } from '../../config/network-flags.ts';
 import type { Settings } from '../../config/settings.ts';
-import { countControlPlanes as countOwnControlPlanes, readHost } from '../../host/host.ts';
+import { readHost } from '../../host/host.ts';
 import { contextOfCluster } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { findKubeconfigWith } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { readUpSettings } from '../../host/single-host.ts';
 import { linkPrefix } from '../steps/forwarding.ts';
 import { type ClusterRecord, listClusters } from './cluster-record.ts';
 import {
@@ -104,8 +103,7 @@ function givenRanges(request: ClusterRequest): Partial<ClusterRanges> {
 /** Returns the ranges of the cluster to which the machine itself belongs. */
 function ownClusterRanges(): UsedRange[] {
   const paths = clusterPaths();
-  const cluster =
-    readHost(paths)?.cluster ?? (countOwnControlPlanes(paths) > 0 ? readUpSettings(paths).cluster : undefined);
+  const cluster = readHost(paths)?.cluster;
   const texts = cluster === undefined ? [] : [cluster.networking.podSubnet, cluster.networking.serviceSubnet];
   return texts.flatMap(parseRanges).map((range) => ({ range, owner: 'the cluster of this host' }));
 }

@@ -2,6 +2,8 @@ import type { Node } from '@wherry/api';
 import { CliError } from '@wherry/command-line';
 import { caCertHashes } from '../../certs/bootstrap/ca-cert-hash.ts';
 import type { Host } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
+import { decodeHost, type StoredHost } from '../../config/stored-host.ts';
 import { runOnHost, type SshTarget } from './ssh.ts';
 import { firstFormats } from './tarball.ts';
 
@@ -66,7 +68,7 @@ export async function readHostState(target: SshTarget): Promise<HostState> {
       hostname,
       bootId,
       arch,
-      record: record ? (JSON.parse(record) as HostState['record']) : undefined,
+      record: record ? parseRecord(record, target) : undefined,
       authorities: caCertHashes(ca),
       installed,
       hasServices: service !== '',
@@ -76,8 +78,15 @@ export async function readHostState(target: SshTarget): Promise<HostState> {
       formats: formats || firstFormats,
     };
   } catch (error) {
+    if (error instanceof CliError) throw error;
     throw new CliError(`${target.ssh}: host.json or ca.crt in /etc/wherry is damaged: ${(error as Error).message}`);
   }
+}
+
+/** A cluster of `wherry up` cannot get other hosts. `init` and `join` refuse its host, and explain that. */
+function parseRecord(text: string, { ssh }: SshTarget): Host | undefined {
+  const host = decodeHost(JSON.parse(text) as StoredHost, `${ssh}: /etc/wherry/host.json`);
+  return setupOf(host).hasOtherHosts ? host : undefined;
 }
 
 export async function readNodes(controlPlane: SshTarget): Promise<Node[]> {

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { backupRecordName, isTemporaryName } from '@wherry/basics';
 import { directoryRecordName } from '@wherry/store/backup-directory';
 import { imageRecordPath } from '../../add-ons/images/image-record.ts';
-import { upRuntimePath } from '../../host/choose-runtime.ts';
+import { upSettingsFile } from '../../config/stored-host.ts';
 import { realPathOf, removeFolder } from '../../host/files/mounts.ts';
+import { oldUpRecords } from '../../host/files/old-up-records.ts';
 import { hostRecordPath } from '../../host/host.ts';
 import { kubeconfigFiles } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { isKubeconfigRecord } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findRunningDaemons } from '../../host/processes/running-daemons.ts';
-import { upSettingsFile } from '../../host/single-host.ts';
 import { type Leftovers, cleanUpVolumes } from './volume-data.ts';
 
 const stateFolders = /^(apiserver(-\d+)?|controller-manager|scheduler|kube-proxy|new-store|services|copies|rotation)$/;
@@ -46,7 +46,7 @@ export function removeFiles({ paths, customHome, deleteVolumes, root }: RemovalO
     removeFolder(join(kubelet, name));
   for (const folder of [paths.config, paths.state, kubelet].filter((one) => existsSync(one)))
     for (const name of readdirSync(folder).filter(isTemporaryName)) removeFolder(join(folder, name));
-  removeFolder(upRuntimePath(paths));
+  removeFolder(oldUpRecords(paths).runtime.path);
   removeFolder(imageRecordPath(paths));
   removeFolder(paths.pki);
   if (!customHome) removeFolder(paths.config);

@@ -8,11 +8,11 @@ import { hostControlPlane, type Host, knownStoreEndpoints } from '../../config/h
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import { answeringRuntime, findUpRuntime } from '../../host/choose-runtime.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
-import { hasHadStore, readHost, hostRecordPath } from '../../host/host.ts';
+import { isUpHost, readJoinedHost } from '../../host/host.ts';
 import { mastersKubeconfig } from '../../host/kubeconfigs/admin-files.ts';
 import { type ClusterPaths, defaultDockerEndpoint, commandFor } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { upSettingsPath } from '../../host/single-host.ts';
+import { hasHadStore } from '../../host/store-folders.ts';
 import { makeBackup } from '../../store/backups/make-backup.ts';
 import { verifyRestorable } from '../../store/backups/restore-plan.ts';
 import { leaveStore, leavingMember, removeApiserverRecord } from '../../store/leave-store.ts';
@@ -36,6 +36,7 @@ export interface ResetOptions extends RemovalOptions {
 export async function reset(options: ResetOptions): Promise<void> {
   const { paths } = options;
   using _lock = await lockHost(paths);
+  const isOfUp = isUpHost(paths);
   const host = readHostRecord(paths);
   const failures: string[] = [];
   const progress = new Progress();
@@ -48,8 +49,8 @@ export async function reset(options: ResetOptions): Promise<void> {
     }
   };
   let others: string[] = [];
-  // Without a record, the host may be one of `up`, which has no other hosts to ask.
-  const isMember = host?.complete ?? (existsSync(hostRecordPath(paths)) || !existsSync(upSettingsPath(paths)));
+  // A host that has lost its record may have been a member. One of `up` has no other hosts to ask.
+  const isMember = host?.complete ?? !isOfUp;
   let mayHaveLastCopy = isMember && (hasHadStore(paths) || hasStoreData(paths));
   if (host?.role === 'control-plane' && host.store !== undefined) {
     // kube-proxy needs this host's apiserver for the hand-over, and the apiserver ends with its member of the store.
@@ -108,7 +109,7 @@ function printWarning(text: string): void {
 /** Reads the record of this host. If it is damaged, the reset continues without it. */
 function readHostRecord(paths: ClusterPaths): Host | undefined {
   try {
-    return readHost(paths);
+    return readJoinedHost(paths);
   } catch (error) {
     printWarning((error as Error).message);
     return undefined;

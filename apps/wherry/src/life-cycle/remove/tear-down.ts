@@ -8,7 +8,7 @@ import { findUpRuntime } from '../../host/choose-runtime.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { removeKubeletLink } from '../../host/files/kubelet-link.ts';
 import { unmountVolumes } from '../../host/files/mounts.ts';
-import { readHost } from '../../host/host.ts';
+import { readJoinedHost } from '../../host/host.ts';
 import { removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { type ClusterPaths, defaultDockerEndpoint, clusterPaths } from '../../host/paths.ts';
 import { stopRunningDaemons } from '../../host/processes/processes.ts';
@@ -87,7 +87,7 @@ export interface DownOptions {
 export async function down(options: DownOptions): Promise<void> {
   requireRootOnLinux('down');
   const paths = clusterPaths(options.home);
-  failOnProblems([multiHostConflict(readHost(paths)) ?? []].flat());
+  failOnProblems([multiHostConflict(readJoinedHost(paths)) ?? []].flat());
   using _lock = await lockHost(paths);
   const progress = new Progress();
   const step = progress.step.bind(progress);

@@ -10,18 +10,18 @@ import type { ControlPlane } from '../../config/control-plane.ts';
 import {
   controlPlanesOf,
   type Host,
-  isSingleHost,
   controlPlaneLabel,
   hostControlPlane,
   httpsUrl,
   storeClientPort,
 } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
-import { apiserverDataFolder } from '../../host/host.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
+import { apiserverDataFolder } from '../../host/store-folders.ts';
 import { checkMembers, type MemberHealth, checkStore } from '../../store/check-store.ts';
 import type { EtcdMember } from '../../store/etcd-client.ts';
 import { leaveStore, leavingMember } from '../../store/leave-store.ts';
@@ -54,7 +54,7 @@ export async function recover(paths: ClusterPaths, found: Host, options: Recover
   const former = await readKnownMembers(paths, survivors[0]);
   // The control planes of `up` are counted by their folders, and the last of these may be gone.
   const count = Math.max(controlPlanesOf(found).length, former.length);
-  const host = isSingleHost(found) ? { ...found, localControlPlanes: count } : found;
+  const host = setupOf(found).command === 'up' ? { ...found, localControlPlanes: count } : found;
   const { lost, servers } = await findLostMembers(paths, host, survivors, former);
   await checkHostFlags(paths, host);
   await options.confirm(
@@ -67,7 +67,7 @@ export async function recover(paths: ClusterPaths, found: Host, options: Recover
     await replaceByNewestData(paths, host, survivors, former);
   }
   await startReplacedStore(paths, host, { home: options.home, former, servers });
-  if (isSingleHost(host)) return '\nThe cluster is recovered.\n';
+  if (!setupOf(host).hasOtherHosts) return '\nThe cluster is recovered.\n';
   const names = lost.flatMap(({ name }) => (name === '' ? [] : [shellWord(name)]));
   return `
 The cluster is recovered. This host is its only control plane, ${host.nodeName}.
@@ -86,13 +86,14 @@ async function findLostMembers(
 ): Promise<{ lost: MemberHealth[]; servers: string[] | undefined }> {
   const [members, others] = await Promise.all([
     checkMembers(paths.pki, known),
-    isSingleHost(host) ? undefined : findOtherControlPlanes(paths, host, known),
+    setupOf(host).hasOtherHosts ? findOtherControlPlanes(paths, host, known) : undefined,
   ]);
   const working = others?.running.find(({ hasLeader }) => hasLeader);
   if (working !== undefined) throw new CliError(livingMajorityProblem(paths, working.address));
   const endpoints = survivors.map(({ clientUrl }) => clientUrl);
   const lost = members.filter(({ endpoint }) => !endpoints.includes(endpoint));
-  const refusal = isSingleHost(host) ? upRefusal(paths, members, lost) : recoveryRefusal(paths, members, endpoints[0]!);
+  const refusal =
+    setupOf(host).command === 'up' ? upRefusal(paths, members, lost) : recoveryRefusal(paths, members, endpoints[0]!);
   if (refusal !== undefined) throw new CliError(refusal);
   return { lost, servers: others?.servers };
 }
@@ -135,7 +136,8 @@ async function replaceByNewestData(
  * It is safe to run it again if it was interrupted. Returns a message for the user.
  */
 export async function replaceMember(paths: ClusterPaths, before: Host, address: string): Promise<string> {
-  if (isSingleHost(before)) throw new CliError('all control planes of "wherry up" are on this host, so omit --from');
+  if (!setupOf(before).hasOtherHosts)
+    throw new CliError('all control planes of "wherry up" are on this host, so omit --from');
   if (parseIp(address) === undefined || address === before.nodeIp)
     throw new CliError(`--from: ${JSON.stringify(address)} is not the IP address of another control plane`);
   using _lock = await lockHost(paths);

@@ -6,12 +6,14 @@ import { hostOfUrl, shellWord } from '@wherry/basics';
 import { restoreStore } from '@wherry/store/backup';
 import { waitForSignature } from '../../certs/bootstrap/cluster-info.ts';
 import { generateBootstrapToken } from '../../certs/bootstrap/token.ts';
-import { controlPlaneLabel, controlPlanesOf, type Host, hostControlPlane, isSingleHost } from '../../config/host.ts';
+import { controlPlaneLabel, controlPlanesOf, type Host, hostControlPlane } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
-import { apiserverDataFolder, writeHost } from '../../host/host.ts';
+import { writeHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
+import { apiserverDataFolder } from '../../host/store-folders.ts';
 import type { EtcdMember } from '../../store/etcd-client.ts';
 import { leavingMember, removeApiserverRecord } from '../../store/leave-store.ts';
 import { keptPath, moveFolder, setStoreAside } from '../../store/move-store.ts';
@@ -99,7 +101,7 @@ export async function startReplacedStore(
   host: Host,
   { home, former = [], servers = [] }: ReplacedStart,
 ): Promise<void> {
-  if (isSingleHost(host)) return up({ home, demo: false, controlPlanes: undefined });
+  if (setupOf(host).command === 'up') return up({ home, demo: false, controlPlanes: undefined });
   const others = servers.filter((server) => server !== hostControlPlane(host).url);
   const replacedStore = others.length === 0 ? undefined : { atMs: Date.now(), servers: others };
   const alone = { ...host, store: firstControlPlane(host).store, replacedStore };

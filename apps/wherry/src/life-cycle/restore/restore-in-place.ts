@@ -6,12 +6,13 @@ import { snapshotStatus, readOldestValue } from '@wherry/store/backup';
 import { parse } from 'yaml';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
-import { type Host, hostControlPlane, isSingleHost } from '../../config/host.ts';
+import { type Host, hostControlPlane } from '../../config/host.ts';
 import type { Settings } from '../../config/settings.ts';
+import { setupOf } from '../../config/setup.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
+import { requireHost } from '../../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { requireHost } from '../../host/single-host.ts';
 import { openSnapshot } from '../../store/backups/archive.ts';
 import { isBackupFile } from '../../store/backups/backup-head.ts';
 import { verifyRestorable } from '../../store/backups/restore-plan.ts';
@@ -36,8 +37,9 @@ export async function restoreInPlace(file: string, home: string | undefined): Pr
   const { revision, members } = await snapshotStatus(snapshot());
   await lockAndRepair(paths);
   await requireKeysOfBackup(paths, host, file);
-  const former = isSingleHost(host) ? [] : await findFormerMembers(paths, host, members);
-  const others = isSingleHost(host) ? undefined : await findOtherControlPlanes(paths, host, former, file);
+  const { hasOtherHosts } = setupOf(host);
+  const former = hasOtherHosts ? await findFormerMembers(paths, host, members) : [];
+  const others = hasOtherHosts ? await findOtherControlPlanes(paths, host, former, file) : undefined;
   if (others !== undefined) {
     requireOthersStopped(paths, others.running);
     warnOfPossibleSplit(others);
@@ -48,7 +50,7 @@ export async function restoreInPlace(file: string, home: string | undefined): Pr
     await replaceStore(paths, host, { command: 'restore', data: { revision, snapshot }, former });
   }
   await startReplacedStore(paths, host, { home, former, servers: others?.servers });
-  if (!isSingleHost(host)) await saveClusterConfiguration(paths, host.cluster);
+  if (hasOtherHosts) await saveClusterConfiguration(paths, host.cluster);
   const done = `\nThe cluster is restored from ${file}.\n`;
   if (others === undefined) return done;
   if (others.silent.length === 0 && former.every(({ name }) => name === host.nodeName)) return done;

@@ -6,8 +6,8 @@ import { failOnProblems, newAddressProblems } from '../../checks/host-checks.ts'
 import { balancerEndpoint, rangeConflicts } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import type { Host } from '../../config/host.ts';
-import { defaultRuntime, writeUpRuntime } from '../../host/choose-runtime.ts';
-import { readHost, writeHost } from '../../host/host.ts';
+import { defaultRuntime } from '../../host/choose-runtime.ts';
+import { writeHost, singleHost, readJoinedHost } from '../../host/host.ts';
 import { hostNetworks } from '../../host/network/host-address.ts';
 import {
   chooseAddresses,
@@ -17,7 +17,6 @@ import {
 } from '../../host/network/node-addresses.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { singleHost } from '../../host/single-host.ts';
 import { enableLiveRestore } from '../../runtimes/docker-configuration.ts';
 import { chooseUpRuntime } from '../../runtimes/ensure-runtime.ts';
 import { readStoreSnapshot } from '../../store/backups/archive.ts';
@@ -68,6 +67,7 @@ export async function restore(options: RestoreOptions): Promise<string> {
   const volumes = options.volumes ? (manifest.volumes ?? []) : [];
   const progress = new Progress();
   const unpackAndStart = async (host: Host, servers?: readonly string[]): Promise<void> => {
+    writeHost(paths, host);
     await progress.step('keys', async () => writeFiles(plan));
     const data = { revision, snapshot: () => readStoreSnapshot(file) };
     await replaceStore(paths, host, { command: 'restore', data });
@@ -77,8 +77,7 @@ export async function restore(options: RestoreOptions): Promise<string> {
   if (manifest.setup === 'up') {
     await checkUpHost(plan.settings.cluster, true);
     options.onFailedVolumes(await restoreMissingVolumes(paths, file, volumes));
-    writeUpRuntime(paths, options.runtimeEndpoint ?? (await chooseUpRuntime()));
-    await unpackAndStart(singleHost(1, plan.settings));
+    await unpackAndStart(singleHost(1, plan.settings, undefined, options.runtimeEndpoint ?? (await chooseUpRuntime())));
     return done;
   }
   const others = await requireClusterDown(paths, file, plan);
@@ -96,7 +95,6 @@ export async function restore(options: RestoreOptions): Promise<string> {
   warnOfPossibleSplit(others);
   if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(runtimeEndpoint));
   options.onFailedVolumes(await restoreMissingVolumes(paths, file, volumes));
-  writeHost(paths, host);
   await unpackAndStart(host, others.servers);
   const endpoint = balancerEndpoint(host.cluster);
   const workers = endpoint === undefined ? workerInstructions(host) : `Make ${endpoint} lead to ${host.nodeIp}.\n`;
@@ -104,7 +102,7 @@ export async function restore(options: RestoreOptions): Promise<string> {
 }
 
 function occupiedHostProblems(paths: ClusterPaths, { files }: RestorePlan): string[] {
-  if (readHost(paths) !== undefined || hasStoreData(paths) || existsSync(join(paths.pki, 'ca.crt')))
+  if (readJoinedHost(paths) !== undefined || hasStoreData(paths) || existsSync(join(paths.pki, 'ca.crt')))
     return [
       'this host already has a cluster, or a part of one; use --in-place to replace its store, or run "wherry reset" first if you no longer need it',
     ];

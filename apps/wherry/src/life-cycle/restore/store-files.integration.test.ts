@@ -14,14 +14,15 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startTestEtcd, type TestEtcd } from '@wherry/harness/control-plane/etcd-fixture';
 import { readStoppedMember, readStoredMembers, restoreStore } from '@wherry/store/backup';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { startTestEtcd, type TestEtcd } from '@wherry/harness/control-plane/etcd-fixture';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import type { Host } from '../../config/host.ts';
-import { countControlPlanes, writeHost } from '../../host/host.ts';
+import { writeHost } from '../../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
+import { countControlPlanes } from '../../host/store-folders.ts';
 import { verifyRestorable } from '../../store/backups/restore-plan.ts';
 import { missingStoreProblem } from '../../store/missing-store.ts';
 import { runCommand } from '../../testing/run-command.ts';

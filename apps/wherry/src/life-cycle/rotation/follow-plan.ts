@@ -11,14 +11,15 @@ import { ensureExchangeKey } from '../../certs/rotation/new-keys.ts';
 import { isVouchedFor, type Plan, readPlan, signWith } from '../../certs/rotation/plan.ts';
 import { stages } from '../../certs/rotation/stages.ts';
 import { repairBeforeStart } from '../../checks/files/repair-files.ts';
-import { type Component, type Host, hostControlPlane, isSingleHost, knownStoreEndpoints } from '../../config/host.ts';
+import { type Component, type Host, hostControlPlane, knownStoreEndpoints } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
+import { requireHost } from '../../host/host.ts';
 import { withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { requireHost } from '../../host/single-host.ts';
 import { checkStore } from '../../store/check-store.ts';
 import { quorumProblem } from '../../store/majority.ts';
 import { readCaCertificate } from '../steps/start-control-plane.ts';
@@ -101,7 +102,7 @@ async function restartPrograms(paths: ClusterPaths, host: Host, programs: readon
   await checkPendingRestarts(context);
   const chosen = hostDaemons(paths, host).filter(mustRestart);
   for (const component of chosen) {
-    if (component.app === 'apiserver' && !isSingleHost(host)) await waitForOtherMembers(paths, host);
+    if (component.app === 'apiserver' && setupOf(host).hasOtherHosts) await waitForOtherMembers(paths, host);
     await runDaemon(context, component);
     await waitUntilHealthy(daemons, component);
   }

@@ -9,17 +9,18 @@ import { stages } from '../../certs/rotation/stages.ts';
 import { ensureAdminBinding } from '../../certs/users/admin-user.ts';
 import { hasOldAuthority, listUsers } from '../../certs/users/user-records.ts';
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
-import { controlPlanesOf, type Host, isSingleHost } from '../../config/host.ts';
+import { controlPlanesOf, type Host } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import { writeRecordText } from '../../host/files/record-file.ts';
+import { requireHost } from '../../host/host.ts';
 import { apiRemedy, findApiProblem, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { readFileIfExists } from '../../host/processes/proc.ts';
 import { Progress } from '../../host/progress.ts';
-import { requireHost } from '../../host/single-host.ts';
 import { makeBackup } from '../../store/backups/make-backup.ts';
 import { readStore, writePrivateFile } from '../../store/read-store.ts';
-import { openBackupDirectory } from '../backups/backup-directory.ts';
+import { openDirectoryForKeys } from '../backups/backup-directory.ts';
 import { readCaCertificate } from '../steps/start-control-plane.ts';
 import { areAddOnsRestarted, replaceTokens, restartAddOns, updateJoinObjects } from './cluster-objects.ts';
 import { describeCutOff, hostsWithOldKeys, section } from './cut-off.ts';
@@ -48,7 +49,7 @@ export async function rotateKeys(paths: ClusterPaths, options: RotateOptions): P
   if (message !== undefined) return await finishWithBackup(paths, host, message);
 
   const rotation = await Rotation.open(paths, host, found);
-  if (!isSingleHost(host)) options.print('The other hosts notice the change within two minutes.\n');
+  if (setupOf(host).hasOtherHosts) options.print('The other hosts notice the change within two minutes.\n');
   try {
     await runStages(paths, host, rotation, options);
   } finally {
@@ -67,7 +68,7 @@ async function runStages(paths: ClusterPaths, host: Host, rotation: Rotation, op
     if (stage === stages.sign) await askCluster(paths, ensureAdminBinding);
     if (stage === stages.serve && rotation.plan.stage < stage) await waitForLateClients(paths, rotation, options);
     await rotation.runStage(stage, options);
-    if (isSingleHost(host)) mergeIntoUserKubeconfig(paths);
+    if (setupOf(host).command === 'up') mergeIntoUserKubeconfig(paths);
     else await askCluster(paths, (client) => updateJoinObjects(client, readCaCertificate(paths)));
     if (stage !== stages.nodes) continue;
     await new Progress().step('add-ons', async () => {
@@ -122,7 +123,7 @@ async function endOldTokens(client: RestClient, paths: ClusterPaths, plan: Plan)
 async function finishWithBackup(paths: ClusterPaths, host: Host, message: string): Promise<string> {
   const now = new Date();
   const progress = new Progress();
-  const folder = await openBackupDirectory(paths, host).catch((error: Error) => {
+  const folder = await openDirectoryForKeys(paths, host).catch((error: Error) => {
     throw new CliError(
       `the keys are replaced, but ${error.message}\nThen run this command again, which only makes the backup.`,
     );

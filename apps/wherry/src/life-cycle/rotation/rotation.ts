@@ -8,7 +8,8 @@ import { createKeys, ensureExchangeKey, findNewKeys, sealKeys } from '../../cert
 import { isSignedBy, type KeyFiles, type Plan, signWith, writePlan } from '../../certs/rotation/plan.ts';
 import { stages } from '../../certs/rotation/stages.ts';
 import { isNodeReady } from '../../checks/node-state.ts';
-import { type Host, isSingleHost, knownStoreEndpoints } from '../../config/host.ts';
+import { type Host, knownStoreEndpoints } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { checkStore } from '../../store/check-store.ts';
@@ -138,7 +139,7 @@ export class Rotation {
 
 /** Returns the names of the control planes, with this one first. @throws {CliError} if one does not work */
 async function listPlanes({ pki }: ClusterPaths, host: Host): Promise<string[]> {
-  if (isSingleHost(host)) return [host.nodeName];
+  if (!setupOf(host).hasOtherHosts) return [host.nodeName];
   const list = async (): Promise<string[]> => {
     const members = await checkStore(pki, knownStoreEndpoints(host));
     const broken = members.filter(({ problem }) => problem !== undefined);

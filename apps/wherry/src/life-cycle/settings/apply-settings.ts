@@ -8,22 +8,22 @@ import { issuePair } from '../../certs/issue-again.ts';
 import { pathProblems } from '../../checks/check-flags.ts';
 import { checkReplacements } from '../../checks/check-restart.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';
-import { hostBackupProblems } from '../../config/backup-settings.ts';
+import { hostBackupProblems, makesArchives } from '../../config/backup-settings.ts';
 import { changedFixedFields, isSameSettings } from '../../config/change-settings.ts';
-import { configurationProblems } from '../../config/cluster-configuration.ts';
-import { extraArgsProblems } from '../../config/extra-args.ts';
-import { extraArgsOf, type Settings } from '../../config/settings.ts';
+import { extraArgsOf, type Settings, settingsProblems } from '../../config/settings.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { Progress } from '../../host/progress.ts';
+import { scheduleOf, unusedDirectoryWarning } from '../../store/backups/schedule.ts';
 import { requireStore } from '../../store/missing-store.ts';
 import { openBackupDirectory } from '../backups/backup-directory.ts';
 import { checkProxyChange } from '../steps/check-host.ts';
 import type { SettingsTarget } from './host-target.ts';
 import { changedDaemons, replaceDaemons } from './replace-daemons.ts';
 
-/** Returns whether daemons of this host run with other settings than those of the cluster. */
+/** Returns whether daemons or backups of this host run with other settings than those of the cluster. */
 export function hasOutdatedDaemons(target: SettingsTarget, settings: Settings): boolean {
   const { host } = target;
+  if (!isSameSettings(scheduleOf(target.paths, host), scheduleOf(target.paths, { ...host, ...settings }))) return true;
   return (
     changedDaemons(target.daemons(host), target.daemons(settings)).length > 0 || needsOtherNames(host, settings.cluster)
   );
@@ -44,9 +44,8 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
     ...changedFixedFields(current.cluster, wanted.cluster).map(
       (field) => `${field} cannot be changed after the cluster was created`,
     ),
-    ...configurationProblems(wanted.cluster),
+    ...settingsProblems(wanted),
     ...addedNameProblems(current.cluster, wanted.cluster),
-    ...extraArgsProblems({ kubelet: wanted.kubeletExtraArgs ?? [] }),
   ]);
   if (!isSameSettings(current.hostBackup, wanted.hostBackup)) await checkHostBackup(target, wanted);
   await checkProxyChange(target.host.cluster, wanted.cluster);
@@ -54,7 +53,7 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
   const after = target.daemons(wanted);
   const changed = changedDaemons(before, after);
   if (changed.some(({ app }) => app === 'apiserver')) requireStore(target.paths);
-  failOnProblems(pathProblems(changed, extraArgsOf(wanted, target.paths)));
+  failOnProblems(pathProblems(changed, extraArgsOf(wanted)));
   const hasOtherNames = needsOtherNames(target.host, wanted.cluster);
   if (hasOtherNames) requireOwnApiCertificate(target.paths);
   const apiservers = hasOtherNames ? after.filter(({ app }) => app === 'apiserver') : [];
@@ -71,16 +70,8 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
     await progress.step(`${apiserver.name} with a new certificate`, () => target.run(apiserver));
     if (!restarted.includes(apiserver.name)) restarted.push(apiserver.name);
   }
-  const hasNewDirectory = current.hostBackup?.directory !== wanted.hostBackup?.directory;
   await target.save(wanted);
-  // The metrics must not report the failure of a schedule that has ended, and a new directory has had no backups.
-  if (hasNewDirectory || wanted.hostBackup === undefined || wanted.cluster.backup?.interval === undefined)
-    for (const name of [backupRecordName, directoryRecordName])
-      await rm(join(target.paths.kubeletRoot, name), { force: true });
-  if (hasNewDirectory && wanted.hostBackup?.directory !== undefined)
-    await openBackupDirectory(target.paths, { ...target.host, ...wanted }).catch(({ message }: Error) =>
-      progress.warn(`backup.directory cannot be used: ${message}`),
-    );
+  await followBackupSettings(target, wanted);
   const done = restarted.length === 0 ? 'No daemon had to be restarted.\n' : `Restarted ${restarted.join(', ')}.\n`;
   if (!isClusterChange) return done;
   const affected = changedDaemons(target.daemons(current), after).map(({ name }) => name);
@@ -89,9 +80,28 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
   return `${done}Run "wherry settings apply" on the other hosts, one at a time: ${others.join(', ')}\n`;
 }
 
-async function checkHostBackup({ host }: SettingsTarget, { hostBackup, cluster }: Settings): Promise<void> {
-  if (hostBackup === undefined) return;
-  failOnProblems(hostBackupProblems(hostBackup, host.role === 'worker', cluster.backup?.interval));
+/** Brings the records of scheduled backups in line with the saved settings. */
+async function followBackupSettings({ paths, host: before }: SettingsTarget, wanted: Settings): Promise<void> {
+  const progress = new Progress();
+  const host = { ...before, ...wanted };
+  const hasNewDirectory = before.hostBackup?.directory !== host.hostBackup?.directory;
+  const hasEnded = scheduleOf(paths, host) === undefined;
+  const hasNewKind = makesArchives(before.hostBackup) !== makesArchives(host.hostBackup);
+  const forget = (name: string) => rm(join(paths.kubeletRoot, name), { force: true });
+  // The metrics must not report the failure of a schedule that has ended, and a new directory has had no backups.
+  if (hasNewDirectory || hasEnded || hasNewKind) await forget(backupRecordName);
+  if (hasNewDirectory || hasEnded) await forget(directoryRecordName);
+  if (hasNewDirectory && host.hostBackup?.directory !== undefined)
+    await openBackupDirectory(paths, host).catch(({ message }: Error) =>
+      progress.warn(`backup.directory cannot be used: ${message}`),
+    );
+  const warning = unusedDirectoryWarning(paths, host);
+  if (warning !== undefined) progress.warn(warning);
+}
+
+async function checkHostBackup({ host }: SettingsTarget, wanted: Settings): Promise<void> {
+  const { hostBackup = {} } = wanted;
+  failOnProblems(hostBackupProblems(host, wanted));
   if (hostBackup.command === undefined) return;
   await access(hostBackup.command, constants.X_OK).catch(({ message }: Error) => {
     throw new CliError(`backup.command must be the path of a program, without arguments: ${message}`);

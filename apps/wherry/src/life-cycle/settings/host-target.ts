@@ -1,19 +1,22 @@
 import { configMaps, nodes } from '@wherry/api';
 import { stringify } from 'yaml';
 import { isSameSettings } from '../../config/change-settings.ts';
-import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
-import { clusterConfigurationKey, clusterConfigurationMapName } from '../../config/cluster-configuration.ts';
+import {
+  type ClusterConfiguration,
+  clusterConfigurationKey,
+  clusterConfigurationMapName,
+} from '../../config/cluster-configuration.ts';
 import { parseClusterConfiguration } from '../../config/configuration-file.ts';
-import { controlPlaneLabel, type Host, isSingleHost, type Component } from '../../config/host.ts';
+import { controlPlaneLabel, type Host, type Component } from '../../config/host.ts';
 import { type Settings, settingsOf } from '../../config/settings.ts';
+import { setupOf } from '../../config/setup.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
-import { writeHost } from '../../host/host.ts';
+import { requireHost, updateHost } from '../../host/host.ts';
 import { findApiProblem, withHostClient, openHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { requireHost, writeUpSettings } from '../../host/single-host.ts';
 import type { RunDaemon } from './replace-daemons.ts';
 
 const namespace = 'kube-system';
@@ -37,12 +40,13 @@ export interface SettingsTarget {
 }
 
 /**
- * Opens the settings of this host. A cluster of `up` has them in a file, and other clusters in the ConfigMap
+ * Opens the settings of this host. A cluster of `up` has them only in host.json, and other clusters also in the ConfigMap
  * wherry-config.
  * @throws {CliError} if this host has no cluster
  */
 export function openSettingsTarget(paths: ClusterPaths): SettingsTarget {
   const host = requireHost(paths);
+  const { hasOtherHosts } = setupOf(host);
   const manager = chooseDaemonManager(paths, host);
   const progress = new Progress();
   let isClusterDown = false;
@@ -54,7 +58,7 @@ export function openSettingsTarget(paths: ClusterPaths): SettingsTarget {
     paths,
     host,
     read: async () => {
-      const cluster = isSingleHost(host) ? host.cluster : await readIfAnswering();
+      const cluster = hasOtherHosts ? await readIfAnswering() : host.cluster;
       if (isClusterDown) progress.warn('the cluster does not answer, so the settings come from the files of this host');
       return { ...settingsOf(host), cluster: cluster ?? host.cluster };
     },
@@ -64,9 +68,8 @@ export function openSettingsTarget(paths: ClusterPaths): SettingsTarget {
       await waitUntilHealthy(manager, component, { maxRestarts, ...(isClusterDown ? withoutCluster : {}) });
     },
     save: async (settings) => {
-      if (isSingleHost(host)) return writeUpSettings(paths, settings);
-      writeHost(paths, { ...host, ...settingsOf(settings) });
-      if (host.role === 'worker') return;
+      updateHost(paths, { ...host, ...settingsOf(settings) });
+      if (!hasOtherHosts || host.role === 'worker') return;
       if (!isClusterDown) return await saveClusterConfiguration(paths, settings.cluster);
       if (isSameSettings(settings.cluster, host.cluster)) return;
       // The change may have repaired the apiserver. Settings that this host has not seen yet are not overwritten.
@@ -75,7 +78,7 @@ export function openSettingsTarget(paths: ClusterPaths): SettingsTarget {
       else progress.warn('only this host has the change; run the command again when the cluster answers');
     },
     otherHosts: async (daemons) => {
-      if (isSingleHost(host) || isClusterDown) return [];
+      if (!hasOtherHosts || isClusterDown) return [];
       await using client = openHostClient(paths);
       const { items } = await client.resource(nodes).list();
       const isEverywhere = daemons.includes('kube-proxy');

@@ -6,7 +6,7 @@ import { announcedAddress, type ClusterConfiguration } from '../../config/cluste
 import { type Host, requiredPorts } from '../../config/host.ts';
 import { ipvsSchedulerOf, proxyModeOf } from '../../config/proxy-mode.ts';
 import { asWarning } from '../../host/finding.ts';
-import { readHost } from '../../host/host.ts';
+import { readJoinedHost } from '../../host/host.ts';
 import { hasAddress } from '../../host/network/host-address.ts';
 import { listAddresses, type NodeAddresses } from '../../host/network/node-addresses.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
@@ -34,7 +34,7 @@ type CheckedHost = NodeAddresses &
  */
 export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Promise<string[]> {
   const { paths, role, nodeName } = options;
-  const existing = readHost(paths);
+  const existing = readJoinedHost(paths);
   requireStore(paths);
   failOnProblems([hostConflict(existing, { verb, role, nodeName }) ?? []].flat());
   if (existing === undefined && hasStoreData(paths)) failOnProblems([leftoverStoreMessage]);
@@ -81,7 +81,7 @@ export async function requireFreeApiAddress(
   ignored: readonly string[],
 ): Promise<void> {
   // After an interrupted run, the cluster itself may have the address.
-  const earlier = readHost(paths)?.cluster;
+  const earlier = readJoinedHost(paths)?.cluster;
   if (earlier !== undefined && announcedAddress(earlier) === announcedAddress(cluster)) return;
   failOnProblems(blockingProblems(await checkApiAddressIsFree(cluster), ignored));
 }

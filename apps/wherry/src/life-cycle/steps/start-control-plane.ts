@@ -15,12 +15,13 @@ import {
   apiserverUrls,
   apiPort,
 } from '../../config/cluster-configuration.ts';
-import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost } from '../../config/host.ts';
+import { controlPlaneLabel, type Host, controlPlanesOf } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
-import { apiserverDataFolder, hasHadStore } from '../../host/host.ts';
 import { hasSuperAdmin, mastersGroup, mastersKubeconfig, readAdminGroup } from '../../host/kubeconfigs/admin-files.ts';
 import { writeKubeconfigs } from '../../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
+import { apiserverDataFolder, hasHadStore } from '../../host/store-folders.ts';
 import { runAsMember } from '../../store/join-store.ts';
 import { startDaemon, type SetupContext, runDaemon, startDaemons } from './start-daemons.ts';
 
@@ -44,8 +45,7 @@ export async function prepareControlPlane(
     if (hasSuperAdmin(paths) || readAdminGroup(paths) === undefined)
       await writeKubeconfigs(paths, { ca, nodeName, servers: nearest, now }, ['super-admin']);
     await writeKubeconfigs(paths, { ca, nodeName, servers, now }, ['admin']);
-    // On other hosts, the daemons of the node request their certificates with a bootstrap token.
-    const node = isSingleHost(host) ? (['kubelet', 'kube-proxy'] as const) : [];
+    const node = setupOf(host).usesBootstrapToken ? [] : (['kubelet', 'kube-proxy'] as const);
     await writeKubeconfigs(paths, { ca, nodeName, servers: nearest, now }, [
       'controller-manager',
       'scheduler',

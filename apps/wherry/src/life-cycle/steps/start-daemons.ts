@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { RestClient } from '@wherry/client';
@@ -10,11 +10,13 @@ import { warningTexts } from '../../checks/host-checks.ts';
 import { dnsServiceIp } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import type { DaemonName } from '../../config/extra-args.ts';
-import { type Host, isSingleHost, type Component } from '../../config/host.ts';
+import type { Host, Component } from '../../config/host.ts';
+import { setupOf } from '../../config/setup.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { type DaemonManager, alreadyRunning } from '../../daemons/managers/daemon-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
+import { upServiceFolder } from '../../daemons/service-files.ts';
 import { checkKubeletLink, createKubeletLink } from '../../host/files/kubelet-link.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { daemonCommandLine } from '../../host/processes/processes.ts';
@@ -43,10 +45,12 @@ export interface SetupContext extends DaemonContext {
  */
 export function beginSetup(paths: ClusterPaths, host: Host, progress: Progress): SetupContext {
   for (const folder of [paths.state, paths.config, paths.run, paths.log]) mkdirSync(folder, { recursive: true });
+  // The `down` of version 0.2.0 leaves this folder, which would make the host seem to be one of `up`.
+  if (setupOf(host).hasServices) rmSync(upServiceFolder(paths), { recursive: true, force: true });
   createKubeletLink(paths);
   for (const warning of warningTexts([checkKubeletLink(paths, true)])) progress.warn(warning);
   saveSysctls(paths, familiesOf(host.cluster.networking));
-  const images = buildAppImages(host.runtimeEndpoint, paths, isSingleHost(host) ? 'content' : 'shared');
+  const images = buildAppImages(host.runtimeEndpoint, paths, setupOf(host).imageTags);
   return { paths, host, daemons: chooseDaemonManager(paths, host), images, progress };
 }
 

@@ -24,6 +24,7 @@ import { apiRemedy, findApiProblem, openHostClient } from '../../host/kubeconfig
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { gatherRuntime } from '../../runtimes/engine-facts.ts';
+import { unusedDirectoryWarning } from '../../store/backups/schedule.ts';
 import { checkStore } from '../../store/check-store.ts';
 import { lostMajorityProblem, quorumProblem } from '../../store/majority.ts';
 import { requireStore } from '../../store/missing-store.ts';
@@ -91,6 +92,8 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
   await services.replaceSupervisor({ always: true });
   await startDaemons(context, daemonNames);
   await services.scheduleMaintenance();
+  const backupWarning = unusedDirectoryWarning(paths, host);
+  if (backupWarning !== undefined) progress.warn(backupWarning);
   if (isControlPlane) {
     await progress.step('permissions and cluster-info', async () => {
       await updateClusterInfo(client, paths, host);

@@ -34,7 +34,7 @@ export interface BackupManifest {
   version: number;
   createdAt: string;
   wherryVersion: string;
-  /** The command that set up the host. The settings are in config/host.json for `init`, else in config/settings.json. */
+  /** The command that set up the host. Older backups of `up` have only config/settings.json, and no config/host.json. */
   setup: 'init' | 'up';
   nodeName: string;
   /** The folders of the host, to which paths in the settings and kubeconfigs may refer. */

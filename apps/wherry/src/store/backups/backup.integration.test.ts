@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestEtcd, type TestEtcd } from '@wherry/harness/control-plane/etcd-fixture';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { writeHost, singleHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { writeUpSettings } from '../../host/single-host.ts';
 import { runCommand } from '../../testing/run-command.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { writePrivateFile } from '../read-store.ts';
@@ -28,7 +28,7 @@ beforeAll(async () => {
   for (const name of ['pki/ca.crt', 'pki/ca.key', 'state/volume']) writeFileSync(join(paths.home, name), name);
   writeFileSync(encryption, 'keys');
   const apiServer = { extraArgs: [{ name: 'encryption-provider-config', value: encryption }] };
-  writeUpSettings(paths, { cluster: { ...defaultClusterConfiguration(), apiServer } });
+  writeHost(paths, singleHost(1, { cluster: { ...defaultClusterConfiguration(), apiServer } }, ''));
   writeFileSync(file, 'an earlier file that everybody can read', { mode: 0o644 });
   expect(await backup(file)).toMatchObject({ code: 0, err: '' });
 });
@@ -44,7 +44,7 @@ test('writes one private tar archive with the store, the keys, the settings and 
   expect(readFileSync(join(extracted, 'config/pki/ca.key'), 'utf8')).toBe('pki/ca.key');
   expect(statSync(join(extracted, 'config/pki/ca.key')).mode & 0o777).toBe(0o600);
   expect(readFileSync(join(extracted, 'files', encryption), 'utf8')).toBe('keys');
-  expect(readdirSync(join(extracted, 'config')).sort()).toEqual(['pki', 'settings.json']);
+  expect(readdirSync(join(extracted, 'config')).sort()).toEqual(['host.json', 'pki', 'settings.json']);
   expect(await verifyBackup(file)).toMatchObject({ version: 1, setup: 'up', revision: 2 });
 });
 

@@ -9,13 +9,15 @@ import { buildInfo, describeBuild } from '@wherry/build-info';
 import { CliError } from '@wherry/command-line';
 import { snapshotStatus, startsLikeSnapshot } from '@wherry/store/backup';
 import { filesInFlags } from '../../config/extra-args.ts';
-import { extraArgsOf, type Settings } from '../../config/settings.ts';
+import type { Host } from '../../config/host.ts';
+import { extraArgsOf } from '../../config/settings.ts';
+import { setupOf } from '../../config/setup.ts';
+import { upSettingsFile, encodeUpSettings } from '../../config/stored-host.ts';
 import { describeVolume } from '../../host/files/local-volumes.ts';
 import { mountPoints, realPathOf } from '../../host/files/mounts.ts';
-import { readHost } from '../../host/host.ts';
+import { readHost, readJoinedHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { readFileIfExists } from '../../host/processes/proc.ts';
-import { readUpSettings } from '../../host/single-host.ts';
 import {
   type BackupManifest,
   type OmittedVolume,
@@ -52,8 +54,7 @@ export interface BackupSource extends VolumeSource {
 
 /** Yields a backup with the store, the keys and the settings of this control plane, and with the given volumes. */
 export async function* makeBackup(paths: ClusterPaths, source: BackupSource): AsyncGenerator<Uint8Array> {
-  const host = readHost(paths);
-  const { entries, skipped } = readHostFiles(paths, host ?? readUpSettings(paths));
+  const { entries, skipped } = readHostFiles(paths, readHost(paths));
   // A tar archive needs the size of an entry before its content.
   await using snapshot = await openUnnamedFile(source.near);
   for await (const chunk of leavingFreeSpace(dirname(source.near), source.store)) await snapshot.writeFile(chunk);
@@ -75,7 +76,7 @@ async function manifestOf(
   paths: ClusterPaths,
   { volumes = [], omitted = [], now }: VolumeSource,
 ): Promise<BackupManifest> {
-  const host = readHost(paths);
+  const host = readJoinedHost(paths);
   return {
     ...(volumes.length === 0 ? { version: 1 } : { version: 2, volumes }),
     ...(omitted.length === 0 ? {} : { omitted }),
@@ -122,11 +123,17 @@ export interface HostFiles {
  * Reads the configuration folder of a host, and the files that the flags of its daemons name.
  * @throws {CliError} if a file that a flag names cannot be read
  */
-function readHostFiles(paths: ClusterPaths, settings: Settings): HostFiles {
+function readHostFiles(paths: ClusterPaths, host: Host | undefined): HostFiles {
   const files: HostFiles = { entries: [], skipped: [] };
   addFolder(files, paths, paths.config, 0);
+  if (host === undefined) return files;
+  if (setupOf(host).command === 'up') {
+    // Without this entry, version 0.3.0 would restore the cluster with the default settings.
+    const settings = entryOf(`config/${upSettingsFile}`, Buffer.from(JSON.stringify(encodeUpSettings(host))));
+    files.entries = [...files.entries.filter(({ name }) => name !== settings.name), settings];
+  }
   const names = new Set(files.entries.map(({ name }) => name));
-  for (const flag of filesInFlags(Object.values(extraArgsOf(settings, paths)).flat())) {
+  for (const flag of filesInFlags(Object.values(extraArgsOf(host)).flat())) {
     const path = resolve(flag.path);
     const name = path.startsWith(`${paths.config}/`) ? configEntryName(paths, path) : `files${path}`;
     if (names.has(name)) continue;

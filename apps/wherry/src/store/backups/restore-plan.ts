@@ -6,11 +6,11 @@ import { snapshotStatus } from '@wherry/store/backup';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { filesInFlags } from '../../config/extra-args.ts';
 import { extraArgsOf, type Settings, settingsOf } from '../../config/settings.ts';
+import { upSettingsFile, decodeHost, type StoredHost, decodeUpSettings } from '../../config/stored-host.ts';
 import { hostRecordPath } from '../../host/host.ts';
 import { kubeconfigFiles } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { isKubeconfigRecord } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { upSettingsFile } from '../../host/single-host.ts';
 import { type BackupManifest, readBackupFiles, readStoreSnapshot, verifyBackup } from './archive.ts';
 
 export interface RestorePlan {
@@ -52,20 +52,16 @@ export function planRestore(
 ): RestorePlan {
   const entry = (name: string): Buffer => entries.get(name) ?? fail(`it does not contain ${name}`);
   for (const name of sharedFiles) entry(`config/pki/${name}`);
-  const hostFile = basename(hostRecordPath(paths));
-  const text = manifest.setup === 'init' ? entry(`config/${hostFile}`) : entries.get(`config/${upSettingsFile}`);
-  const settings = text === undefined ? { cluster: defaultClusterConfiguration() } : parseSettings(text);
-  const ofHost = [hostFile, ...kubeconfigFiles()];
+  const settings = settingsInBackup(manifest, entries);
+  const ofHost = [basename(hostRecordPath(paths)), upSettingsFile, ...kubeconfigFiles()];
   const files = new Map<string, Buffer>();
-  // The first version had no file for the settings.
-  if (text === undefined) files.set(join(paths.config, upSettingsFile), Buffer.from(JSON.stringify(settings)));
   for (const [name, content] of entries) {
     if (normalize(name) !== name) fail(`its entry ${JSON.stringify(name)} is not a plain path`);
     const rest = /^config\/(.+)/s.exec(name)?.[1];
     if (rest !== undefined && !ofHost.includes(rest) && !isKubeconfigRecord(rest))
       files.set(join(paths.config, rest), content);
   }
-  for (const flag of filesInFlags(Object.values(extraArgsOf(settings, paths)).flat())) {
+  for (const flag of filesInFlags(Object.values(extraArgsOf(settings)).flat())) {
     const path = resolve(flag.path);
     const isInConfig = path.startsWith(`${manifest.folders.config}/`);
     files.set(path, entry(isInConfig ? `config/${relative(manifest.folders.config, path)}` : `files${path}`));
@@ -73,8 +69,15 @@ export function planRestore(
   return { settings, files };
 }
 
-function parseSettings(text: Buffer): Settings {
-  return settingsOf(JSON.parse(text.toString()) as Settings);
+function settingsInBackup({ setup }: BackupManifest, entries: ReadonlyMap<string, Buffer>): Settings {
+  const name = 'config/host.json';
+  const record = entries.get(name)?.toString();
+  if (record !== undefined) return settingsOf(decodeHost(JSON.parse(record) as StoredHost, `${name} in the backup`));
+  if (setup === 'init') fail(`it does not contain ${name}`);
+  const settings = entries.get(`config/${upSettingsFile}`)?.toString();
+  // The first version had no file for the settings.
+  if (settings === undefined) return { cluster: defaultClusterConfiguration() };
+  return decodeUpSettings(JSON.parse(settings) as Settings);
 }
 
 function fail(reason: string): never {

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { setSettings, unsetSettings, formatSettings, parseSettings } from '../../config/change-settings.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
-import { extraArgsOf, type Settings } from '../../config/settings.ts';
+import type { Settings } from '../../config/settings.ts';
+import { singleHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { singleHost } from '../../host/single-host.ts';
 import { initOptions } from '../../life-cycle/create/init-options.ts';
-import { scheduleOf } from './schedule.ts';
+import { scheduleOf, unusedDirectoryWarning } from './schedule.ts';
 
 const paths = clusterPaths();
 const usual = '/var/lib/wherry/backups';
@@ -13,10 +13,8 @@ const fromApi = (directory?: string) => ({ ...defaultClusterConfiguration(), bac
 const complete: Settings = { cluster: fromApi('/api'), hostBackup: { keys: true } };
 
 function folders(settings: Settings): object {
-  return {
-    withKeys: scheduleOf(paths, singleHost(1, settings, ''))?.directory,
-    without: extraArgsOf(settings, paths).apiserver?.find(({ name }) => name === 'backup-dir')?.value,
-  };
+  const schedule = scheduleOf(paths, singleHost(1, settings, ''));
+  return schedule?.keys ? { withKeys: schedule.directory } : { without: schedule?.directory };
 }
 
 test('a new cluster has daily backups, unless the interval is 0', () => {
@@ -25,9 +23,9 @@ test('a new cluster has daily backups, unless the interval is 0', () => {
   expect([backupOf(), backupOf('0')]).toEqual([{ interval: '24h' }, undefined]);
 });
 
-test('the configuration in the API neither adds keys to a schedule nor chooses their folder', () => {
-  expect(folders({ cluster: fromApi() })).toEqual({ without: usual });
-  const unchanged = { withKeys: usual, without: '/api' };
+test('the configuration in the API neither adds keys to a schedule nor chooses a folder', () => {
+  expect(folders({ cluster: fromApi('/api') })).toEqual({ without: usual });
+  const unchanged = { withKeys: usual };
   expect(folders(complete)).toEqual(unchanged);
   expect(folders(setSettings(complete, ['backup.retention=3']))).toEqual(unchanged);
   expect(folders(parseSettings(formatSettings(complete), 'file', complete))).toEqual(unchanged);
@@ -44,4 +42,19 @@ test('settings on the host add keys to a schedule, and choose their folder', () 
   expect(folders(unsetSettings(chosen, ['backup.keys']))).toEqual({ without: '/disk' });
   expect(folders(unsetSettings(chosen, ['backup']))).toEqual({});
   expect(() => setSettings(chosen, ['backup.keys=yes'])).toThrow('not true or false');
+});
+
+test('a host names the directory of the cluster that it does not use, and the printed command chooses it', () => {
+  const warningFor = (settings: Settings) => unusedDirectoryWarning(paths, singleHost(1, settings, ''));
+  const chosen = setSettings(complete, [warningFor(complete)!.split('wherry settings set ')[1]!]);
+  expect(folders(chosen)).toEqual({ withKeys: '/api' });
+  expect(warningFor(chosen)).toBeUndefined();
+});
+
+test('a worker changes only its own backups', () => {
+  const cluster = fromApi('/api');
+  const chosen = setSettings({ cluster }, ['backup.directory=/disk', 'backup.volumes=true'], 'worker');
+  expect(chosen).toEqual({ cluster, hostBackup: { volumes: true, directory: '/disk' } });
+  expect(unsetSettings(chosen, ['backup'], 'worker')).toEqual({ cluster });
+  expect(scheduleOf(paths, { ...singleHost(1, { cluster }, ''), role: 'worker' })).toBeUndefined();
 });

@@ -1,22 +1,22 @@
 import { readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
-import { parseDuration, readBackupRecord } from '@wherry/basics';
+import { join, resolve } from 'node:path';
+import { parseDuration, readBackupRecord, shellWord } from '@wherry/basics';
 import { type BackupDirectory, goneDirectoryProblem } from '@wherry/store/backup-directory';
 import { findBackupsOfMember } from '@wherry/store/backup-files';
 import { isRotating } from '../../certs/rotation/stages.ts';
-import type { HostBackup } from '../../config/backup-settings.ts';
+import { type HostBackup, makesArchives } from '../../config/backup-settings.ts';
 import { controlPlanesOf, type Host } from '../../config/host.ts';
 import { healthProblem } from '../../daemons/managers/health.ts';
 import { unlessFailing } from '../../host/expected-errors.ts';
 import { isFileLocked, lockFile } from '../../host/files/host-lock.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
+import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { isBackupFile } from './backup-head.ts';
 
 const defaultRetention = 5;
 const retryMs = 60_000;
 const slowRetryMs = 900_000;
 
-/** The complete backups that `wherry maintain` makes. Those without keys are the work of the apiserver. */
+/** The backups that `wherry maintain` makes. */
 export interface BackupSchedule extends HostBackup, BackupDirectory {
   member: string;
   directory: string;
@@ -24,11 +24,18 @@ export interface BackupSchedule extends HostBackup, BackupDirectory {
   retention: number;
 }
 
-/** Returns the schedule of a host's complete backups, if it has one. The cluster's settings never choose the folder. */
-export function scheduleOf(paths: ClusterPaths, { nodeName, cluster, hostBackup }: Host): BackupSchedule | undefined {
+/**
+ * Returns the schedule of a host, if it has one. `maintain` runs as root without limits, so the cluster's settings give
+ * only the interval and the retention: never the content, the directory or the command.
+ */
+export function scheduleOf(
+  paths: ClusterPaths,
+  { role, nodeName, cluster, hostBackup }: Host,
+): BackupSchedule | undefined {
   const { interval = '', retention = defaultRetention } = cluster.backup ?? {};
   const intervalMs = parseDuration(interval);
-  if (hostBackup === undefined || intervalMs === undefined) return undefined;
+  if (intervalMs === undefined) return undefined;
+  if (role === 'worker' && !hostBackup?.volumes) return undefined;
   return {
     ...hostBackup,
     member: nodeName,
@@ -40,6 +47,16 @@ export function scheduleOf(paths: ClusterPaths, { nodeName, cluster, hostBackup 
 
 export function backupDirectoryOf(paths: ClusterPaths, { hostBackup }: Pick<Host, 'hostBackup'>): BackupDirectory {
   return { directory: hostBackup?.directory ?? join(paths.state, 'backups'), dataDirectory: paths.kubeletRoot };
+}
+
+/** Returns a warning if the cluster's settings name a directory, and the owner has chosen none on this control plane. */
+export function unusedDirectoryWarning(paths: ClusterPaths, host: Host): string | undefined {
+  const proposed = host.cluster.backup?.directory;
+  if (proposed === undefined || host.role === 'worker' || host.hostBackup?.directory !== undefined) return undefined;
+  const { directory } = backupDirectoryOf(paths, host);
+  if (resolve(proposed) === directory) return undefined;
+  const command = commandFor(paths, `settings set ${shellWord(`backup.directory=${proposed}`)}`);
+  return `This host writes its backups to ${shellWord(directory)}, but the cluster's settings name another directory. If you chose that one, run: ${command}`;
 }
 
 /** Whether a backup may take hours. */
@@ -81,7 +98,7 @@ export async function findDueBackup(
   // Backups that are older than the authority on this host may belong to an earlier cluster, or have its old keys. A
   // rotation changes the file several times, and only the last change counts.
   const setUpMs = isRotating(paths) ? 0 : changedMs(join(paths.pki, 'ca.crt'));
-  const latest = (await findScheduledBackups(directory, member, true)).find(
+  const latest = (await findScheduledBackups(directory, member, makesArchives(schedule))).find(
     ({ atMs }) => atMs <= nowMs && (atMs + 1_000 > setUpMs || setUpMs > nowMs),
   );
   if (latest !== undefined && latest.atMs + intervalMs > nowMs) {
@@ -91,16 +108,17 @@ export async function findDueBackup(
       return { schedule, existing: join(directory, latest.name) };
     if (failure === undefined) return undefined;
   }
-  const [plane] = controlPlanesOf(host);
-  const problem = plane && (await healthProblem({ url: plane.url, path: '/readyz' }));
-  return problem === undefined ? { schedule } : undefined;
+  if (host.role === 'worker') return { schedule };
+  for (const { url } of controlPlanesOf(host))
+    if ((await healthProblem({ url, path: '/readyz' })) === undefined) return { schedule };
+  return undefined;
 }
 
-/** Returns the scheduled backups of a member with or without keys, the newest first. */
+/** Returns the scheduled backups of a member in one of the two formats, the newest first. */
 export async function findScheduledBackups(
   directory: string,
   member: string,
-  hasKeys: boolean,
+  areArchives: boolean,
 ): Promise<{ name: string; atMs: number }[]> {
   const found = [];
   // A disk that has died answers with an error. The next backup reports that.
@@ -108,7 +126,7 @@ export async function findScheduledBackups(
     readdirSync(directory),
   );
   for (const backup of findBackupsOfMember(member, names ?? []))
-    if ((await isBackupFile(join(directory, backup.name))) === hasKeys) found.push(backup);
+    if ((await isBackupFile(join(directory, backup.name))) === areArchives) found.push(backup);
   return found;
 }
 

@@ -3,6 +3,7 @@ import { hostOfUrl, parseIp } from '@wherry/basics';
 import { readVersions } from '@wherry/store/backup';
 import { apiPort, type ClusterConfiguration, userUrls } from '../../config/cluster-configuration.ts';
 import { type Host, httpsUrl, knownStoreEndpoints } from '../../config/host.ts';
+import { decodeHost, type StoredHost } from '../../config/stored-host.ts';
 import { readKubeletStore } from '../../host/files/kubelet-store.ts';
 import { knownApiservers } from '../../host/kubeconfigs/known-apiservers.ts';
 import { kubeconfigFiles } from '../../host/kubeconfigs/kubeconfigs.ts';
@@ -36,7 +37,9 @@ export async function serversInBackup(file: string): Promise<string[]> {
   const record = entries.get('config/host.json')?.toString();
   const snapshot = await openSnapshot(file);
   return [
-    ...(record === undefined ? [] : serversInRecord(JSON.parse(record) as Host)),
+    ...(record === undefined
+      ? []
+      : serversInRecord(decodeHost(JSON.parse(record) as StoredHost, `host.json in ${file}`))),
     ...kubeconfigFiles().flatMap((name) => urlsIn(entries.get(`config/${name}`)?.toString() ?? '')),
     ...(await serversInSnapshot(snapshot())),
   ];

@@ -1,0 +1,228 @@
+import { releasedCommits } from '../harness/released.ts';
+import { compose, containerd, daemons, disks } from './presets.ts';
+import type { Suite } from './suite.ts';
+
+const lastRelease = releasedCommits.at(-1)!;
+const wireguard = ['wg:wireguard-tools', 'wireguard-go'];
+const ssh = ['ssh:openssh-client', 'sshd', 'sudo'];
+const virtualHosts = 'apps/wherry/src/life-cycle/{named-clusters,virtual-hosts}';
+const overSsh = ['apps/wherry/src/life-cycle/remote-hosts', 'deploy/install.sh', 'scripts/tarball'];
+const upgrade = ['apps/wherry/src/{life-cycle/upgrade,config,daemons}', 'apps/{wherry,kubelet,apiserver}'];
+
+/** The suites of test/hosts. */
+export const hostsSuites: readonly Suite[] = [
+  {
+    name: 'join',
+    level: 'core',
+    minutes: 2,
+    files: 'test/hosts/join/*.test.ts',
+    covers: [
+      'apps/wherry/src/{life-cycle,commands,certs}',
+      'deploy/systemd',
+      'apps/kubelet/src/bootstrap',
+      'packages/pki',
+    ],
+    programs: containerd,
+  },
+  {
+    name: 'network-add-on',
+    level: 'all',
+    minutes: 2,
+    files: 'test/hosts/join/*.test.ts',
+    covers: ['apps/kubelet/src/network/cni', 'packages/cni'],
+    programs: containerd,
+    env: { WHERRY_POD_NETWORK: 'none' },
+  },
+  {
+    name: 'five-hosts',
+    level: 'all',
+    minutes: 14,
+    files: 'test/hosts/five-hosts/*.test.ts',
+    covers: [daemons, 'apps/wherry'],
+  },
+  {
+    name: 'power-cuts',
+    level: 'all',
+    minutes: 17,
+    files: 'test/hosts/power-cuts/*.test.ts',
+    covers: ['deploy/{systemd,addons}', 'packages/client/src/kubeconfig', 'apps/wherry/src/{daemons,add-ons}'],
+  },
+  {
+    name: 'life-cycle',
+    level: 'all',
+    minutes: 8,
+    files: 'test/hosts/life-cycle/!(years|addresses).test.ts',
+    covers: ['apps/wherry/src/{life-cycle,commands,config,checks}'],
+  },
+  {
+    name: 'renewal',
+    level: 'all',
+    minutes: 9,
+    files: 'test/hosts/life-cycle/{years,addresses}.test.ts',
+    covers: [
+      'apps/wherry/src/{certs,host/network,life-cycle/maintenance}',
+      'apps/kubelet/src/bootstrap',
+      'packages/pki',
+    ],
+    programs: ['faketime'],
+  },
+  {
+    name: 'keys',
+    level: 'all',
+    minutes: 5,
+    files: 'test/hosts/keys/one-host.test.ts',
+    covers: ['apps/wherry/src/{certs,host/kubeconfigs,life-cycle/rotation}'],
+    ...fromRelease('bc815500'),
+  },
+  {
+    name: 'keys-hosts',
+    level: 'all',
+    minutes: 15,
+    files: 'test/hosts/keys/several-hosts.test.ts',
+    covers: ['apps/wherry/src/{certs,life-cycle}/rotation'],
+    programs: wireguard,
+  },
+  {
+    name: 'small-hosts',
+    level: 'all',
+    minutes: 5,
+    files: 'test/hosts/small/*.test.ts',
+    covers: ['apps/kubelet/src/{eviction,garbage-collection,cgroups}'],
+    programs: disks,
+  },
+  {
+    name: 'recovery',
+    level: 'all',
+    minutes: 10,
+    files: 'test/hosts/recovery/lost-majority.test.ts',
+    covers: ['apps/wherry/src/{store,life-cycle/restore}', 'apps/wherry'],
+  },
+  {
+    name: 'split',
+    level: 'all',
+    minutes: 11,
+    files: 'test/hosts/recovery/split.test.ts',
+    covers: ['apps/wherry/src/{store/split,life-cycle/restore,checks/cluster}', 'apps/kubelet/src/node'],
+  },
+  {
+    name: 'damaged-hosts',
+    level: 'all',
+    minutes: 11,
+    files: 'test/hosts/recovery/!(split|lost-majority).test.ts',
+    covers: ['apps/wherry/src/{store,host,checks/files}', 'apps/wherry'],
+  },
+  {
+    name: 'volume-backups',
+    level: 'all',
+    minutes: 9,
+    files: 'test/hosts/backups/*.test.ts',
+    covers: ['apps/wherry/src/{store/backups,life-cycle/backups,life-cycle/restore}'],
+    programs: ['postgres', 'restic', '/usr/bin/time:time'],
+  },
+  {
+    name: 'ssh',
+    level: 'all',
+    minutes: 7,
+    files: 'test/hosts/ssh/create.test.ts',
+    covers: overSsh,
+    programs: ssh,
+  },
+  {
+    name: 'ssh-upgrade',
+    level: 'all',
+    minutes: 7,
+    files: 'test/hosts/ssh/upgrade.test.ts',
+    covers: [...overSsh, 'apps/wherry/src/life-cycle/upgrade'],
+    programs: [...ssh, `released-${lastRelease}`],
+  },
+  {
+    name: 'ipv6',
+    level: 'all',
+    minutes: 5,
+    files: 'test/hosts/ipv6/*.test.ts',
+    covers: ['apps/wherry/src/config', 'apps/kubelet/src/network', 'apps/cluster-dns'],
+  },
+  {
+    name: 'wireguard',
+    level: 'all',
+    minutes: 9,
+    files: 'test/hosts/wireguard/*.test.ts',
+    covers: ['apps/kubelet/src/network', '{apps,packages}/**/*wireguard*'],
+    programs: [...wireguard, 'tcpdump'],
+  },
+  {
+    name: 'api-address',
+    level: 'all',
+    minutes: 10,
+    files: 'test/hosts/api-address/*.test.ts',
+    covers: ['apps/kube-proxy/src/announcer', 'apps/**/*{api-address,api-endpoint,announce-endpoint}*'],
+  },
+  {
+    name: 'named',
+    level: 'all',
+    minutes: 8,
+    files: 'test/hosts/named/{side-by-side,manual,supervisor}.test.ts',
+    covers: [virtualHosts, 'docs/named-clusters.md'],
+  },
+  {
+    name: 'named-registry',
+    level: 'all',
+    minutes: 4,
+    files: 'test/hosts/named/registry-and-keys.test.ts',
+    covers: [virtualHosts],
+    programs: ['docker-registry'],
+  },
+  {
+    name: 'named-faults',
+    level: 'all',
+    minutes: 6,
+    files: 'test/hosts/named/{bad-days,recovery,repairs}.test.ts',
+    covers: [virtualHosts, 'apps/wherry/src/checks'],
+    programs: ['faketime'],
+  },
+  {
+    name: 'compose',
+    level: 'all',
+    minutes: 4,
+    files: 'test/hosts/compose/*.test.ts',
+    covers: [
+      'apps/compose',
+      'apps/wherry/src/daemons/supervisor',
+      'deploy/docker',
+      'docker-compose.yml',
+      '.dockerignore',
+    ],
+    programs: compose,
+  },
+  {
+    name: 'upgrade',
+    level: 'core',
+    minutes: 2,
+    files: 'test/hosts/upgrade/one-host.test.ts',
+    covers: upgrade,
+    ...fromRelease(lastRelease),
+  },
+  {
+    name: 'upgrade-hosts',
+    level: 'all',
+    minutes: 6,
+    files: 'test/hosts/upgrade/several-hosts.test.ts',
+    covers: upgrade,
+    ...fromRelease(lastRelease),
+  },
+  ...releasedCommits.slice(0, -1).map(
+    (commit): Suite => ({
+      name: `upgrade-${commit}`,
+      level: 'all',
+      minutes: 5,
+      files: 'test/hosts/upgrade/*.test.ts',
+      covers: upgrade,
+      ...fromRelease(commit),
+    }),
+  ),
+];
+
+/** Chooses the released version with which the suite creates its hosts. */
+function fromRelease(commit: string): Pick<Suite, 'env' | 'programs'> {
+  return { env: { WHERRY_RELEASED: commit }, programs: [`released-${commit}`] };
+}

@@ -1,0 +1,64 @@
+import type { Suite } from './suite.ts';
+
+const bundle = ['packages/bundle', 'scripts/{bundle,tarball}'];
+
+/** The suites of test/install. */
+export const installSuites: readonly Suite[] = [
+  {
+    name: 'package',
+    level: 'core',
+    minutes: 3,
+    files: ['scripts/package-test'],
+    covers: ['apps/{npm-package,standalone}', 'package*.json'],
+    withoutRoot: true,
+  },
+  {
+    name: 'own-images',
+    level: 'all',
+    minutes: 2,
+    files: 'test/install/own-images.test.ts',
+    covers: ['docker-compose.yml', 'deploy/docker', 'apps/kubelet/src/images', 'apps/wherry/src/add-ons/images'],
+    programs: ['docker-compose', 'compose-2', 'busybox'],
+  },
+  {
+    name: 'apt',
+    level: 'all',
+    minutes: 1,
+    files: 'test/install/apt/*.test.ts',
+    covers: ['scripts/programs', 'test/runner', 'deploy/{debian,install.sh}', 'apps/wherry/src/host/*packages.ts'],
+    programs: ['python3'],
+  },
+  {
+    name: 'tarball',
+    level: 'all',
+    minutes: 6,
+    files: ['test/install/tarball/trial'],
+    covers: [...bundle, 'deploy/install.sh', 'apps/wherry/src/daemons'],
+    programs: ['debootstrap'],
+  },
+  {
+    name: 'debian',
+    level: 'all',
+    minutes: 5,
+    files: ['test/install/tarball/debian'],
+    covers: ['scripts/tarball', 'deploy/{debian,systemd,install.sh}'],
+    programs: ['debootstrap'],
+  },
+  {
+    name: 'arm64',
+    level: 'all',
+    minutes: 2,
+    files: ['test/install/tarball/arm64'],
+    covers: bundle,
+  },
+  ...['01', '02', '03', '04', '05', '06', '1'].map(
+    (part): Suite => ({
+      name: `vm-${part}`,
+      level: 'soak',
+      minutes: 25,
+      files: ['test/install/vm/trial', part],
+      covers: [],
+      alone: true,
+    }),
+  ),
+];

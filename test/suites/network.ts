@@ -1,0 +1,34 @@
+import type { Suite } from './suite.ts';
+
+/** The suites of test/network. */
+export const networkSuites: readonly Suite[] = [
+  {
+    name: 'rules',
+    level: 'all',
+    minutes: 4,
+    files: 'test/network/*.test.ts',
+    covers: [
+      'apps/kube-proxy',
+      'apps/kubelet/src/network',
+      'packages/{nftables,node-iptables}',
+      'apps/wherry/src/checks',
+    ],
+    programs: ['firewalls'],
+  },
+  {
+    name: 'packets',
+    level: 'all',
+    minutes: 5,
+    files: 'test/network/packets/*.test.ts',
+    covers: ['apps/{kube-proxy,cloud-controller-manager}'],
+  },
+  {
+    name: 'packets-upstream',
+    level: 'soak',
+    minutes: 5,
+    files: 'test/network/packets/*.test.ts',
+    covers: [],
+    programs: ['kube-apiserver'],
+    env: { WHERRY_PROXY_MODES: 'upstream-iptables upstream-nftables' },
+  },
+];

@@ -1,0 +1,33 @@
+import type { Suite } from './suite.ts';
+
+/** The static checks, and the tests that stand beside the source. */
+export const sourceSuites: readonly Suite[] = [
+  {
+    name: 'check',
+    level: 'core',
+    minutes: 1,
+    files: ['scripts/check'],
+    covers: ['**'],
+    withoutRoot: true,
+    alone: true,
+  },
+  {
+    name: 'fast',
+    level: 'core',
+    minutes: 1,
+    files: '{apps/*/{src,page}/**,packages/*/src/**,test/{bench,harness,manual,runner}}/!(*.integration).test.ts',
+    covers: ['**'],
+    withoutRoot: true,
+    workers: '100%',
+  },
+  // These tests mostly wait, so more of them run at once than there are cores.
+  {
+    name: 'integration',
+    level: 'core',
+    minutes: 9,
+    files: '{{apps/*/src,packages/*/src,test}/**/*.integration,docs/**/*}.test.ts',
+    covers: ['**'],
+    withoutRoot: true,
+    workers: 3,
+  },
+];

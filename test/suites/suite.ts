@@ -1,0 +1,23 @@
+/** A row of the table. scripts/test, the projects of vitest and the matrices of the workflows come from these. */
+export interface Suite {
+  readonly name: string;
+  /** The smallest run with this suite: `scripts/test`, `scripts/test --all` or `scripts/test --soak`. */
+  readonly level: 'core' | 'all' | 'soak';
+  /** Measured on two cores, beside another suite. */
+  readonly minutes: number;
+  /** A pattern for the test files, or the path of a program with its arguments. */
+  readonly files: string | readonly [string, ...string[]];
+  /** Patterns for the sources that it tests. The packages that their workspaces depend on count too. */
+  readonly covers: readonly string[];
+  /** Arguments of scripts/programs. */
+  readonly programs?: readonly string[];
+  /** By default, a suite needs root, and its files run one by one in scripts/sandbox, with Docker and kubectl. */
+  readonly withoutRoot?: true;
+  /** The number of files that run at once. */
+  readonly workers?: number | '100%';
+  /** No other suite runs at the same time. */
+  readonly alone?: true;
+  /** A module that runs once before the files. */
+  readonly setup?: string;
+  readonly env?: Readonly<Record<string, string>>;
+}

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
@@ -93,4 +93,13 @@ test('the package does not offer to replace a newer tarball in /usr/local', asyn
   startDaemons('0.10.0', '/usr/local');
   expect(await installPackage('0.9.0')).not.toContain('wherry upgrade');
   expect(await installPackage('0.10.0')).toContain('/usr/bin/wherry upgrade');
+});
+
+test('the package takes its maintainer from package.json, and a missing home page from the workflow', async () => {
+  const manifest = readFileSync(`${checkoutRoot}package.json`, 'utf8');
+  const { author, homepage } = JSON.parse(manifest) as { author: string; homepage?: string };
+  const env = { GITHUB_SERVER_URL: 'https://git.example', GITHUB_REPOSITORY: 'owner/name' };
+  await ok(`${checkoutRoot}deploy/debian/build`, [await buildTarball('0.9.0')], { cwd, env });
+  const fields = await ok('dpkg-deb', ['--field', `wherry_0.9.0_${arch}.deb`, 'Maintainer', 'Homepage'], { cwd });
+  expect(fields).toBe(`Maintainer: ${author}\nHomepage: ${homepage ?? 'https://git.example/owner/name'}\n`);
 });

@@ -21,15 +21,15 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           # The test installs the package from this clone.
           fetch-depth: 0
           persist-credentials: false
       # The checkout of a pull request is on no branch.
       - run: git switch --force-create main
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
-      - run: npm install --ignore-scripts --no-save
+      - run: npm ci --ignore-scripts
       - run: node apps/npm-package/src/package-test.ts

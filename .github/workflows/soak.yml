@@ -12,4 +12,4 @@ jobs:
   soak:
     uses: ./.github/workflows/suites.yml
     with:
-      flags: --soak
+      level: soak

@@ -16,3 +16,5 @@ concurrency:
 jobs:
   test:
     uses: ./.github/workflows/suites.yml
+    with:
+      level: ${{ github.event_name == 'pull_request' && 'all' || 'core' }}

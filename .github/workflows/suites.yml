@@ -32,7 +32,8 @@ jobs:
         run: |
           flags=()
           if [ "$LEVEL" != core ]; then flags=("--$LEVEL"); fi
-          scripts/test "${flags[@]}" --list | jq -Rnr '"suites=\([inputs | split(" ")[0]])"' >> "$GITHUB_OUTPUT"
+          suites=$(scripts/test "${flags[@]}" --list)
+          jq -Rnr '"suites=\([inputs | split(" ")[0]])"' <<< "$suites" >> "$GITHUB_OUTPUT"
 
   suite:
     needs: list

@@ -145,6 +145,18 @@ module.exports = {
       from: { path: '^(test/(api|cluster|hosts|node)/[^/]+|test/[^/]+|apps|packages)/' },
       to: { path: '^test/', pathNot: ['^$1/', '^test/(harness/|suites\\.ts)'] },
     },
+    {
+      name: 'only-tests-import-the-harness',
+      severity: 'error',
+      from: { path: '^(apps|packages)/', pathNot: ['\\.(test|test-support)\\.ts$', '/testing/'] },
+      to: { path: '^test/harness/' },
+    },
+    {
+      name: 'workspaces-import-the-harness-by-its-name',
+      severity: 'error',
+      from: { path: '^(apps|packages)/' },
+      to: { path: '^test/harness/', dependencyTypes: ['local'], dependencyTypesNot: ['aliased'] },
+    },
     { name: 'examples-import-only-packages', severity: 'error', from: { path: '^examples/' }, to: { path: '^(apps|test)/' } },
     ...Object.entries(ladder).map(([name, allowed]) => ({
       name: `ladder-${name}`,

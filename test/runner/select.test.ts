@@ -49,6 +49,10 @@ test.each([
   expect(names(covering([file])).sort()).toEqual([...always, ...expected].sort());
 });
 
+test('the playground is tested after a change of a package that it bundles', () => {
+  expect(names(covering(['packages/kubectl/package.json']))).toContain('playground-firefox');
+});
+
 test('a suite that does not fit leaves its minutes to later ones', () => {
   const wanted = [4, 9, 3, 2].map((minutes) => ({ ...suites[0]!, minutes }));
   expect(fitting(wanted, 8).map(({ minutes }) => minutes)).toEqual([4, 3]);

@@ -15,7 +15,8 @@ export const sourceSuites: readonly Suite[] = [
     name: 'fast',
     level: 'core',
     minutes: 1,
-    files: '{apps/*/{src,page}/**,packages/*/src/**,test/{bench,harness,manual,runner}}/!(*.integration).test.ts',
+    files:
+      '{apps/*/{src,page}/**,packages/*/src/**,test/{bench,harness,manual,repository,runner}}/!(*.integration).test.ts',
     covers: ['**'],
     withoutRoot: true,
     workers: '100%',

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { describeBuild, readCheckout } from './index.ts';
+import { buildInfo, describeBuild, readCheckout } from './index.ts';
 
 let root = '';
 beforeEach(() => {
@@ -33,12 +33,9 @@ test('sources without a git repository have a version', async () => {
   expect(describeBuild(build)).toBe('1.2.3');
 });
 
-test('all apps and packages have the version of the repository', () => {
-  const cwd = join(import.meta.dirname, '../../..');
-  const files = globSync(['package.json', '{apps,packages}/*/package.json'], { cwd });
-  const versions = files.map(
-    (file) => (JSON.parse(readFileSync(join(cwd, file), 'utf8')) as { version: string }).version,
-  );
-  expect(versions.length).toBeGreaterThan(20);
-  expect([...new Set(versions)]).toHaveLength(1);
+test('a program in the checkout has the version of the root, because workspaces have none', async () => {
+  const manifest = readFileSync(join(import.meta.dirname, '../../../package.json'), 'utf8');
+  const { version } = JSON.parse(manifest) as { version: string };
+  expect(version).toMatch(/^\d+\.\d+\.\d+/);
+  expect(await buildInfo()).toMatchObject({ version });
 });

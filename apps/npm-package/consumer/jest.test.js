@@ -14,7 +14,11 @@ afterAll(() => cluster.stop());
 
 test('a Deployment from a file becomes ready', async () => {
   await cluster.apply(join(__dirname, 'web.yaml'));
-  const web = await cluster.waitFor(deployments, { name: 'web', namespace }, async (found) => found?.status?.readyReplicas === 2);
+  const web = await cluster.waitFor(
+    deployments,
+    { name: 'web', namespace },
+    async (found) => found?.status?.readyReplicas === 2,
+  );
   expect(web.spec.selector).toEqual({ matchLabels: { app: 'web' } });
 }, 60_000);
 

@@ -45,10 +45,12 @@ function mayRepeat(group: readonly JournalEntry[], nowMs: number): boolean {
 
 /** Returns a text that is equal for all repetitions of an error, or undefined if the entry reports no error. */
 function errorKey({ unit, message }: JournalEntry): string | undefined {
-  if (!/^\{.*\}$/.test(message))
-    return /^\s*(error|warn)\b|Failed with result/i.test(message)
-      ? `${unit} ${message.replaceAll(/\d+/g, '')}`
-      : undefined;
+  const isJson = /^\{.*\}$/.test(message);
+  if (!isJson) {
+    if (!/^\s*(error|warn)\b|Failed with result/i.test(message)) return undefined;
+    // Times and process IDs differ between repetitions.
+    return `${unit} ${message.replaceAll(/\d+/g, '')}`;
+  }
   const { level, msg, err } = JSON.parse(message) as { level: number; msg: string; err?: unknown };
   return err !== undefined || level >= warnLevel ? `${unit} ${msg}` : undefined;
 }

@@ -6,6 +6,7 @@ export const waitMs: number = 1_000 * Number(process.env['WHERRY_WAIT_SECONDS'] 
 const maxPauseMs = 250;
 
 type Probe<T> = () => T | Promise<T>;
+/** A probe that never returns `undefined`, or always does. For other probes, this type is `never`. */
 type Check<T> = Probe<T | false> &
   (unknown extends T ? unknown : [T] extends [void] ? unknown : undefined extends T ? never : unknown);
 

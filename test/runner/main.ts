@@ -7,11 +7,22 @@ import { optionalPrograms } from '../suites.ts';
 import { install, logOf, prepare, reportOf, reportsFolder, runSuite } from './run-suite.ts';
 import { covering, fitting, named, type Selection, upTo } from './select.ts';
 
+interface Options {
+  readonly all?: true;
+  readonly soak?: true;
+  readonly continue?: true;
+  readonly list?: true;
+  /** The base commit, or `true` for the flag without a value. */
+  readonly changed?: string | true;
+  readonly jobs: number;
+  readonly test?: string;
+}
+
 const changedMinutes = 30;
 
 const options = program
   .name('scripts/test')
-  .description('Run suites of test/suites.ts. Without arguments, run the core suites, as CI does.')
+  .description('Run suites of test/suites.ts. Without arguments, run the core suites.')
   .argument('[name...]', 'A suite, the path of a file or folder in the checkout, or SUITE:PATH')
   .option(
     '--changed [base]',
@@ -24,16 +35,12 @@ const options = program
   .option('-j, --jobs <count>', 'The number of suites that run at once', Number, 2)
   .option('-t, --test <pattern>', 'Run only the tests whose names match')
   .parse()
-  .opts<
-    Partial<Record<'all' | 'soak' | 'continue' | 'list', true>> & {
-      changed?: string | true;
-      jobs: number;
-      test?: string;
-    }
-  >();
+  .opts<Options>();
 const hasNames = program.args.length > 0;
 const isFull = !hasNames && (options.all || options.soak);
+/** The suites that were left out, each with its reason. */
 const notRun: string[] = [];
+/** The commands that repeat the failed tests. */
 const repeats: string[] = [];
 
 if (!(options.jobs >= 1)) program.error('error: --jobs must be 1 or more');
@@ -47,13 +54,13 @@ if (options.soak) {
 }
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
 
-const selected = select().filter((suite) => !(options.continue && reportOf(suite)?.passed && !reportOf(suite)?.isPart));
+const selected = select().filter((suite) => !(options.continue && hasPassedInFull(suite)));
 if (options.list) {
   for (const { name, minutes } of selected) console.log(line(name, minutes));
 } else {
   if (isFull && !options.continue) rmSync(reportsFolder, { recursive: true, force: true });
   mkdirSync(reportsFolder, { recursive: true });
-  await runAll(selected.filter(canRun));
+  await runAll(prepareAll(selected));
   console.log(
     `\nDone in ${(performance.now() / 60_000).toFixed(1)} minutes. Logs and durations are in ${reportsFolder}.`,
   );
@@ -62,15 +69,19 @@ if (notRun.length > 0) console.log(['\nNot run:', ...notRun].join('\n  '));
 if (repeats.length > 0) program.error(['\nFailed. To repeat:', ...repeats].join('\n  '));
 
 function select(): Selection[] {
-  if (hasNames)
-    return program.args.flatMap((word) => {
-      const found = named(word);
-      return found.length > 0
-        ? found
-        : program.error(`error: no suite or test matches ${word}. See scripts/test --soak --list`);
-    });
-  if (options.changed === undefined) return upTo(options.soak ? 'soak' : options.all ? 'all' : 'core');
-  const base = options.changed === true ? 'HEAD' : options.changed;
+  if (hasNames) return program.args.flatMap(selectByName);
+  if (options.changed !== undefined) return selectChanged(options.changed === true ? 'HEAD' : options.changed);
+  if (options.soak) return upTo('soak');
+  return upTo(options.all ? 'all' : 'core');
+}
+
+function selectByName(name: string): Selection[] {
+  const found = named(name);
+  if (found.length === 0) program.error(`error: no suite or test matches ${name}. See scripts/test --soak --list`);
+  return found;
+}
+
+function selectChanged(base: string): Selection[] {
   const changed = git('diff', '--name-only', '--no-renames', '--merge-base', base, '--');
   const wanted = covering([...changed, ...git('ls-files', '--others', '--exclude-standard')]);
   if (wanted.length === 0) console.log(`Nothing has changed since ${base}.`);
@@ -85,20 +96,31 @@ function git(command: string, ...args: string[]): string[] {
   return status === 0 ? stdout.split('\0').filter(Boolean) : program.error(stderr);
 }
 
-function canRun(suite: Selection): boolean {
-  const lacking = suite.name === 'integration' ? install(optionalPrograms) : undefined;
-  if (lacking !== undefined) notRun.push(`a small part of integration ${lacking}`);
-  const reason = prepare(suite);
-  if (reason !== undefined && hasNames) program.error(`error: the suite ${suite.name} ${reason}`);
-  if (reason !== undefined) notRun.push(`${suite.name} ${reason}`);
-  return reason === undefined;
+function hasPassedInFull(suite: Selection): boolean {
+  const report = reportOf(suite);
+  return report !== undefined && report.passed && !report.isPart;
+}
+
+/** Installs the programs of the suites, and returns the suites that can run on this host. */
+function prepareAll(wanted: readonly Selection[]): Selection[] {
+  const ready: Selection[] = [];
+  for (const suite of wanted) {
+    const lacking = suite.name === 'integration' ? install(optionalPrograms) : undefined;
+    if (lacking !== undefined) notRun.push(`a small part of integration ${lacking}`);
+    const reason = prepare(suite);
+    if (reason === undefined) ready.push(suite);
+    else if (hasNames) program.error(`error: the suite ${suite.name} ${reason}`);
+    else notRun.push(`${suite.name} ${reason}`);
+  }
+  return ready;
 }
 
 async function runAll(queue: readonly Selection[]): Promise<void> {
   const running = new Map<string, Promise<unknown>>();
   for (const suite of queue) {
-    while (running.size >= (suite.alone ? 1 : options.jobs) || running.has(suite.name))
-      await Promise.race(running.values());
+    const maxRunning = suite.alone ? 1 : options.jobs;
+    // Two parts of one suite would write the same log and report.
+    while (running.size >= maxRunning || running.has(suite.name)) await Promise.race(running.values());
     if (repeats.length > 0 && !isFull && !hasNames) {
       notRun.push(`${suite.name} comes after a failure`);
       continue;
@@ -115,7 +137,7 @@ async function runOne(suite: Selection, isShown: boolean): Promise<void> {
   const { passed, seconds, files } = await runSuite(suite, options.test ? ['-t', options.test] : [], isShown);
   if (!passed && !isShown) console.log(readFileSync(logOf(suite), 'utf8').replaceAll(/^ +✓ .*\n/gm, ''));
   const isSlow = !options.soak && seconds / 60 > 1.5 * suite.minutes + 1;
-  const warning = isSlow ? `  warning: test/suites.ts expects ${suite.minutes}` : '';
+  const warning = isSlow ? `  warning: test/suites expects ${suite.minutes}` : '';
   console.log(`${passed ? 'ok  ' : 'FAIL'}  ${line(suite.name, seconds / 60)}${warning}`);
   if (passed) return;
   const command = options.soak ? `FUZZ_SEED=${process.env['FUZZ_SEED']} scripts/test --soak` : 'scripts/test';

@@ -17,12 +17,16 @@ export interface Report {
   readonly files: readonly { path: string; passed: boolean; seconds: number }[];
 }
 
+type Command = readonly [program: string, ...args: string[]];
+
 interface VitestReport {
   testResults: { name: string; status: string; startTime: number; endTime: number }[];
 }
 
 export const reportsFolder = '.reports';
 const isRoot = process.getuid?.() === 0;
+/** scripts/programs ends with this code if the host cannot get a program. Its last line is the reason. */
+const unavailableExitCode = 3;
 const timeoutMs = 3 * 3_600_000;
 
 export const logOf = ({ name }: Suite): string => `${reportsFolder}/${name}.log`;
@@ -34,11 +38,12 @@ export function prepare({ withoutRoot, programs = [] }: Suite): string | undefin
   return isRoot ? install(['docker', 'systemd', 'kubectl-1.36', ...programs]) : 'needs root';
 }
 
+/** Returns the reason if this host cannot get one of the programs. */
 export function install(programs: readonly string[]): string | undefined {
   const { status, stdout } = spawnSync(`${checkoutRoot}scripts/programs`, programs, {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  if (status === 3) return stdout.toString().trim().split('\n').at(-1);
+  if (status === unavailableExitCode) return stdout.toString().trim().split('\n').at(-1);
   if (status !== 0) program.error(`${stdout.toString()}No test has run, because scripts/programs has failed.`);
   return undefined;
 }
@@ -50,7 +55,7 @@ export async function runSuite(suite: Selection, vitestFlags: readonly string[],
   const [command, ...args] = commandOf(suite, [...vitestFlags, `--outputFile=${details}`]);
   const startedMs = performance.now();
   const env = { ...process.env, ...suite.env };
-  const child = spawn(command!, args, { stdio: ['ignore', 'pipe', 'pipe'], env, timeout: timeoutMs });
+  const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], env, timeout: timeoutMs });
   const stop = (): void => void child.kill();
   process.once('exit', stop);
   const log = createWriteStream(logOf(suite));
@@ -73,11 +78,13 @@ export async function runSuite(suite: Selection, vitestFlags: readonly string[],
   return report;
 }
 
-function commandOf({ name, files, only }: Selection, flags: readonly string[]): readonly string[] {
+function commandOf({ name, files, only }: Selection, flags: readonly string[]): Command {
   // A program may need the network, so it isolates its own clusters.
   if (typeof files !== 'string') return files[0].endsWith('.ts') ? ['node', ...files] : files;
-  const vitest = ['vitest', 'run', `--project=${name}`, '--reporter=default', '--reporter=json'];
-  return [...(isRoot ? ['scripts/sandbox'] : []), ...vitest, ...(only ? [only] : []), ...flags];
+  const args = ['run', `--project=${name}`, '--reporter=default', '--reporter=json'];
+  if (only) args.push(only);
+  args.push(...flags);
+  return isRoot ? ['scripts/sandbox', 'vitest', ...args] : ['vitest', ...args];
 }
 
 function readJson(path: string): unknown {

@@ -26,10 +26,11 @@ let build: Promise<BuildInfo> | undefined;
  * to display the result.
  */
 export function buildInfo(): Promise<BuildInfo> {
-  return (build ??=
+  build ??=
     typeof wherryBuild === 'undefined'
       ? readCheckout(fileURLToPath(new URL('../../../', import.meta.url)))
-      : Promise.resolve(wherryBuild));
+      : Promise.resolve(wherryBuild);
+  return build;
 }
 
 /** Formats the version for users, such as `0.2.0 (commit 0ce68a6)`. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pods, type Pod } from '@wherry/api';
+import { isPodReady, pods, type Pod } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
 import { type ClientConfig, loadKubeconfig, RestClient } from '@wherry/client';
 import { ensureNodeImage } from '../../../apps/wherry/src/add-ons/images/node-image.ts';
@@ -104,9 +104,8 @@ export class Cluster implements AsyncDisposable {
   }
 }
 
-export function isReady({ metadata, status }: Pod): boolean {
-  const condition = status?.conditions?.find(({ type }) => type === 'Ready');
-  return condition?.status === 'True' && metadata.deletionTimestamp === undefined;
+export function isReady(pod: Pod): boolean {
+  return isPodReady(pod) && pod.metadata.deletionTimestamp === undefined;
 }
 
 /** Creates the image of the agent on hosts, from programs of this machine. */

@@ -17,8 +17,13 @@ export async function setup(): Promise<void> {
 /** Starts the cluster of this host, unless it runs already. $WHERRY_RUNTIME can name a containerd. */
 export async function up(...flags: string[]): Promise<string> {
   const runtime = process.env['WHERRY_RUNTIME'] ?? 'docker';
-  const paths = { PATH: `${programPath(runtime)}:${process.env['PATH']}`, CNI_PATH: programPath('cni-plugins') };
-  const [args, env] = runtime === 'docker' ? [flags, {}] : [['--container-runtime=containerd', ...flags], paths];
+  const args = [...flags];
+  const env: NodeJS.ProcessEnv = {};
+  if (runtime !== 'docker') {
+    args.unshift('--container-runtime=containerd');
+    env['PATH'] = `${programPath(runtime)}:${process.env['PATH']}`;
+    env['CNI_PATH'] = programPath('cni-plugins');
+  }
   const result = await run(`${checkoutRoot}scripts/up`, args, { env, timeoutMs });
   if (result.code !== 0) throw new Error(`scripts/up: exit code ${result.code}\n${result.stdout}${result.stderr}`);
   return result.stdout + result.stderr;

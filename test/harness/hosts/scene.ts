@@ -87,10 +87,10 @@ function connection(): NonNullable<typeof admin> {
 export function rest<T = Record<string, unknown>>(
   method: string,
   path: string,
-  body?: unknown,
+  body: unknown = '',
   headers: Record<string, string> = {},
 ): Promise<Answer<T>> {
-  const payload = body === undefined ? '' : typeof body === 'string' ? body : JSON.stringify(body);
+  const payload = typeof body === 'string' ? body : JSON.stringify(body);
   return new Promise((resolve, reject) => {
     const request = https.request(
       {

@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import {
   type Endpoint,
   endpointSlices,
@@ -13,8 +12,8 @@ import type { KubeObject } from '@wherry/apimachinery';
 import { joinHostPort } from '@wherry/basics';
 import type { ResourceClient } from '@wherry/client';
 import { openMemoryStore, type Storage } from '@wherry/store';
-import { kubeconfigOf } from '../../../apps/standalone/src/cluster/kubeconfig.ts';
 import { startTestApiserver, type TestApiserver } from '../control-plane/cluster-fixture.ts';
+import { writeKubeconfig } from '../control-plane/write-kubeconfig.ts';
 import type { Daemon } from '../daemon.ts';
 import { checkoutRoot } from '../programs.ts';
 import { eventually } from '../wait.ts';
@@ -60,9 +59,8 @@ export class ProxyCluster implements AsyncDisposable {
     this.#parts.defer(() => this.stopApiserver());
     await this.startApiserver();
     const servers = [`https://${joinHostPort(this.machines.fabric.address(254), securePort)}`];
-    const file = kubeconfigOf({ ...(await this.#api!.configFor('system:kube-proxy')), servers });
-    Object.assign(file.clusters![0]!.cluster!, { 'tls-server-name': 'localhost' });
-    writeFileSync(this.#kubeconfig, JSON.stringify(file));
+    const config = await this.#runningApi.configFor('system:kube-proxy');
+    await writeKubeconfig(this.#kubeconfig, { ...config, servers, tlsServerName: 'localhost' });
     for (const name of this.machines.nodes) await this.#register(name);
   }
 
@@ -93,7 +91,7 @@ export class ProxyCluster implements AsyncDisposable {
   }
 
   resource<T extends KubeObject>(of: Resource<T>): ResourceClient<T> {
-    return this.#api!.client.resource(of);
+    return this.#runningApi.client.resource(of);
   }
 
   /** Creates a Service and its slices, by default with the port 80 for TCP and UDP. */
@@ -130,6 +128,11 @@ export class ProxyCluster implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.#parts.disposeAsync();
+  }
+
+  get #runningApi(): TestApiserver {
+    if (this.#api === undefined) throw new Error('the apiserver is stopped');
+    return this.#api;
   }
 
   #slices({ metadata, spec }: Service, endpoints: readonly EndpointShape[], port: number) {

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { nodes, serviceAccounts } from '@wherry/api';
+import { nodes, readyCondition, serviceAccounts } from '@wherry/api';
 import { Fabric } from '../network/fabric.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane/control-plane.ts';
 import { eventually } from '../wait.ts';
@@ -46,7 +46,7 @@ export async function startCluster(target: Target, options: ClusterOptions = {})
   for (const node of started)
     await eventually(`${node.name} is ready`, async () => {
       const { spec, status } = await client.resource(nodes).get(node.name);
-      const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+      const ready = readyCondition({ status });
       if (ready?.status !== 'True' || spec.taints?.length) throw new Error(JSON.stringify([ready, spec.taints]));
     }).catch((error: unknown) => {
       throw new Error(`the log of its kubelet:\n${node.kubelet.log().slice(-3000)}`, { cause: error });

@@ -5,7 +5,7 @@ import { mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { events, nodes, pods, type Pod, type PodSpec } from '@wherry/api';
+import { events, nodes, pods, type Pod, type PodSpec, readyCondition } from '@wherry/api';
 import type { ApiserverOptions } from '@wherry/apiserver';
 import { RestClient } from '@wherry/client';
 import { openMemoryStore } from '@wherry/store';
@@ -27,7 +27,7 @@ const hostAddress = '10.197.213.1';
 export const nodeAddress = '10.197.213.2';
 
 /** A node in a network namespace of its own: a container runtime, a kubelet as a process, and an apiserver outside. */
-export interface KubeletNode {
+export interface KubeletNode extends HostAccess, KubeletControl, PodAccess {
   readonly client: RestClient;
   readonly image: string;
   /** Address and port of a server outside the node: the apiserver. */
@@ -37,6 +37,12 @@ export interface KubeletNode {
   /** Path to a kubeconfig file of an administrator. */
   readonly kubeconfig: string;
   readonly runtime: NodeRuntime;
+  /** Stops the apiserver, and serves an empty cluster with the same authority at its address while `work` runs. */
+  withEmptyCluster(work: () => Promise<void>): Promise<void>;
+  close(): Promise<void>;
+}
+
+interface HostAccess {
   /** Runs Docker's command line, if the runtime is Docker. */
   docker(...args: string[]): Promise<string>;
   /** Creates another image with the programs of `image`. */
@@ -49,6 +55,11 @@ export interface KubeletNode {
   cgroupValue(id: string, v1: string, v2: string): Promise<number>;
   /** Runs a command in the network namespace of the node. */
   run(program: string, ...args: string[]): Promise<string>;
+  /** Returns everything that the kubelet keeps for pods on this host: mounts, links, addresses and directories. */
+  traces(): Promise<string[]>;
+}
+
+interface KubeletControl {
   /** Starts the kubelet, and waits until the node is ready. @param more flags for this start only */
   startKubelet(more?: readonly string[]): Promise<void>;
   /** Starts the kubelet without waiting. */
@@ -59,21 +70,20 @@ export interface KubeletNode {
   assignPodCidr(podCIDRs?: string[]): Promise<void>;
   /** Waits until the condition Ready has this status, and a message with this text. */
   readiness(status: 'True' | 'False', text?: string): Promise<void>;
-  /** Waits for an event of a pod, and returns its message. */
-  event(pod: string, reason: string, text?: string): Promise<string>;
   /** Kills the kubelet. Resolves when the process has ended. */
   killKubelet(): Promise<void>;
-  /** Stops the apiserver, and serves an empty cluster with the same authority at its address while `work` runs. */
-  withEmptyCluster(work: () => Promise<void>): Promise<void>;
+}
+
+/** The pods are in the namespace `default`. */
+interface PodAccess {
+  /** Waits for an event of a pod, and returns its message. */
+  event(pod: string, reason: string, text?: string): Promise<string>;
   create(name: string, spec: Partial<PodSpec>, metadata?: object): Promise<Pod>;
   /** Resolves with the pod when `until` returns true for it. Rejects with its last status. */
   pod(name: string, until: (pod: Pod) => boolean): Promise<Pod>;
   gone(name: string): Promise<void>;
   logs(name: string, query?: string): Promise<string>;
   exec(name: string, command: string[]): Promise<{ output: string; status: { status: string; message?: string } }>;
-  /** Returns everything that the kubelet keeps for pods on this host: mounts, links, addresses and directories. */
-  traces(): Promise<string[]>;
-  close(): Promise<void>;
 }
 
 /** @param flags for the kubelet, in addition to those that it needs here */
@@ -107,15 +117,36 @@ export async function startKubeletNode(
     eventually('all containers are removed', async () => runtime.remove(...(await runtime.ids({ all: true })))),
   );
   const kubelet = kubeletDaemon(dir, runtime, flags);
-  let logStart = 0;
+  begun.defer(() => kubelet.kill());
+  const parts = begun.move();
 
-  const node: KubeletNode = {
+  return {
     client,
     image,
     outside: [hostAddress, api.server.port],
     rootDir: dir,
     kubeconfig: join(dir, 'kubeconfig'),
     runtime,
+    ...hostAccess(dir, runtime),
+    ...kubeletControl(client, kubelet),
+    ...podAccess(client, image),
+    async withEmptyCluster(work) {
+      const securePort = api.server.port;
+      await api.close();
+      api = await startApi({ securePort });
+      try {
+        await work();
+      } finally {
+        await api.close();
+        api = await startApi({ securePort, storage });
+      }
+    },
+    close: () => parts.disposeAsync(),
+  };
+}
+
+function hostAccess(dir: string, runtime: NodeRuntime): HostAccess {
+  const host: HostAccess = {
     docker: (...args) => runDocker(dir, ...args),
     buildImage: (name, changes) => loadTestImage(runtime, dir, name, changes),
     kill: async (id) => void process.kill(await runtime.pidOf(id), 'SIGKILL'),
@@ -125,15 +156,23 @@ export async function startKubeletNode(
     },
     async cgroupValue(id, v1, v2) {
       const file = isCgroupV2('') ? v2 : v1;
-      const folder = cgroupFolder(await node.cgroupOf(id), file.split('.')[0] ?? '', '');
+      const folder = cgroupFolder(await host.cgroupOf(id), file.split('.')[0] ?? '', '');
       return Number.parseInt(await readFile(join(folder, file), 'utf8'), 10);
     },
     run: async (program, ...args) =>
       (await run('nsenter', [`--net=/run/netns/${netns}`, program, ...args])).stdout.trim(),
+    traces: () => tracesOfPods(dir),
+  };
+  return host;
+}
+
+function kubeletControl(client: RestClient, kubelet: Daemon): KubeletControl {
+  let logStart = 0;
+  const control: KubeletControl = {
     async startKubelet(more) {
-      node.spawnKubelet(more);
-      await node.assignPodCidr();
-      await node.readiness('True');
+      control.spawnKubelet(more);
+      await control.assignPodCidr();
+      await control.readiness('True');
     },
     spawnKubelet(more = []) {
       logStart = kubelet.log().length;
@@ -147,10 +186,16 @@ export async function startKubeletNode(
     },
     readiness: (wanted, text = '') =>
       eventually(`the condition Ready is ${wanted}`, async () => {
-        const { status } = await client.resource(nodes).get('node');
-        const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+        const ready = readyCondition(await client.resource(nodes).get('node'));
         if (ready?.status !== wanted || !ready.message?.includes(text)) throw new Error(JSON.stringify(ready));
       }),
+    killKubelet: () => kubelet.kill(),
+  };
+  return control;
+}
+
+function podAccess(client: RestClient, image: string): PodAccess {
+  return {
     event: (pod, reason, text = '') =>
       eventually(`${pod} has the event ${reason} ${text}`, async () => {
         const { items } = await client.resource(events).list({ namespace: 'default' });
@@ -159,18 +204,6 @@ export async function startKubeletNode(
         if (found === undefined) throw new Error(own.map((event) => `${event.reason}: ${event.message}`).join('\n'));
         return found.message ?? '';
       }),
-    killKubelet: () => kubelet.kill(),
-    async withEmptyCluster(work) {
-      const securePort = api.server.port;
-      await api.close();
-      api = await startApi({ securePort });
-      try {
-        await work();
-      } finally {
-        await api.close();
-        api = await startApi({ securePort, storage });
-      }
-    },
     create: (name, spec, metadata = {}) =>
       client.resource(pods).create({
         metadata: { name, namespace: 'default', ...metadata },
@@ -199,25 +232,21 @@ export async function startKubeletNode(
       return body.toString();
     },
     exec: (name, command) => exec(client, name, command),
-    async traces() {
-      const mounts = (await readFile('/proc/self/mounts', 'utf8'))
-        .split('\n')
-        .filter((line) => line.includes(`${dir}/root`));
-      const links =
-        (await run('ip', ['-n', netns, '-o', 'link'])).stdout.match(/\b(wh[0-9a-f]{12}|veth[0-9a-f]{8}|bwp\w+)\b/g) ??
-        [];
-      const folders = ['network/addresses', 'network/host-local/wherry', 'network/cni', 'pods'].map((name) =>
-        join(dir, 'root', name),
-      );
-      const files = await Promise.all(folders.filter((folder) => existsSync(folder)).map((folder) => readdir(folder)));
-      // The plugin host-local keeps two files of its own.
-      return [...mounts, ...links, ...files.flat().filter((name) => !/^(lock|last_reserved_ip)/.test(name))];
-    },
-    close: () => parts.disposeAsync(),
   };
-  begun.defer(() => node.killKubelet());
-  const parts = begun.move();
-  return node;
+}
+
+async function tracesOfPods(dir: string): Promise<string[]> {
+  const mounts = (await readFile('/proc/self/mounts', 'utf8'))
+    .split('\n')
+    .filter((line) => line.includes(`${dir}/root`));
+  const links =
+    (await run('ip', ['-n', netns, '-o', 'link'])).stdout.match(/\b(wh[0-9a-f]{12}|veth[0-9a-f]{8}|bwp\w+)\b/g) ?? [];
+  const folders = ['network/addresses', 'network/host-local/wherry', 'network/cni', 'pods'].map((name) =>
+    join(dir, 'root', name),
+  );
+  const files = await Promise.all(folders.filter((folder) => existsSync(folder)).map((folder) => readdir(folder)));
+  // The plugin host-local keeps two files of its own.
+  return [...mounts, ...links, ...files.flat().filter((name) => !/^(lock|last_reserved_ip)/.test(name))];
 }
 
 async function makeNamespace(): Promise<void> {

@@ -12,5 +12,8 @@ export function useCluster(target: Target, options: ClusterOptions = {}): () => 
     cluster = await startCluster(target, options);
   });
   afterAll(() => cluster?.[Symbol.asyncDispose]());
-  return () => cluster!;
+  return () => {
+    if (cluster === undefined) throw new Error('the cluster has not started');
+    return cluster;
+  };
 }

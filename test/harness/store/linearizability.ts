@@ -61,22 +61,24 @@ export function checkLinearizability<State, Input, Output>(
       const operation = operations[node.at] as Operation<Input, Output>;
       const next = model.step(state, operation.input, operation.output);
       const bit = 1 << (node.at & 31);
-      if (next !== undefined) {
-        placed[node.at >> 5] = (placed[node.at >> 5] as number) | bit;
-        const key = `${placed.join()} ${model.keyOf(next)}`;
-        if (!tried.has(key)) {
-          tried.add(key);
-          stack.push({ node, state });
-          state = next;
-          lift(node);
-          if (operation.output !== undefined) known--;
-          if (stack.length > longest.length) longest = stack.map((step) => step.node.at);
-          node = head.after;
-          continue;
-        }
-        placed[node.at >> 5] = (placed[node.at >> 5] as number) & ~bit;
+      if (next === undefined) {
+        node = node.after;
+        continue;
       }
-      node = node.after;
+      placed[node.at >> 5] = (placed[node.at >> 5] as number) | bit;
+      const key = `${placed.join()} ${model.keyOf(next)}`;
+      if (tried.has(key)) {
+        placed[node.at >> 5] = (placed[node.at >> 5] as number) & ~bit;
+        node = node.after;
+        continue;
+      }
+      tried.add(key);
+      stack.push({ node, state });
+      state = next;
+      lift(node);
+      if (operation.output !== undefined) known--;
+      if (stack.length > longest.length) longest = stack.map((step) => step.node.at);
+      node = head.after;
       continue;
     }
     // The next item is a return of an operation that is not in the order yet, or the end of the list. The last choice

@@ -135,7 +135,7 @@ module.exports = {
     {
       name: 'apps-do-not-import-apps',
       severity: 'error',
-      from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|playground|npm-package|compose)/' },
+      from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|playground|site|npm-package|compose)/' },
       to: { path: '^apps/', pathNot: '^apps/$1/' },
     },
     { name: 'packages-do-not-import-apps', severity: 'error', from: { path: '^packages/' }, to: { path: '^apps/' } },

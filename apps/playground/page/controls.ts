@@ -11,6 +11,8 @@ import { confirmReset } from './dialogs.ts';
 import { chooseFiles } from './files.ts';
 
 const clockSteps = { '1 minute': 60_000, '6 minutes': 360_000, '1 hour': 3_600_000 };
+/** Present if the page is published with the manual. */
+const manual = document.querySelector<HTMLLinkElement>('link[rel=help]');
 
 /** The bar with the menus that stop parts of the cluster, move its clock and reset it. */
 export function Controls({ onAbout }: { readonly onAbout: () => void }): VNode {
@@ -44,6 +46,7 @@ export function Controls({ onAbout }: { readonly onAbout: () => void }): VNode {
   const more: MenuItem[] = [
     { label: 'Add files', onSelect: chooseFiles, disabledReason },
     { label: 'About this page', onSelect: onAbout },
+    ...(manual ? [{ label: 'Read the manual', onSelect: () => void open(manual.href) }] : []),
     { label: 'Reset the cluster', onSelect: () => void confirmReset(), isDangerous: true },
   ];
   return html`<header class="tab-bar">

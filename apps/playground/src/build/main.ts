@@ -1,59 +1,6 @@
-import { once } from 'node:events';
-import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { dirname, extname, join, resolve } from 'node:path';
 import { program } from 'commander';
 import { buildPlayground } from './build.ts';
-import { checkoutRoot } from './replacements.ts';
+import { runBuildCommand } from './static-files.ts';
 
-type Files = ReadonlyMap<string, string | Uint8Array>;
-
-const contentTypes: Readonly<Record<string, string>> = {
-  '.html': 'text/html',
-  '.js': 'text/javascript',
-  '.css': 'text/css',
-  '.svg': 'image/svg+xml',
-};
-
-await program
-  .name('scripts/playground')
-  .description('Build the playground as a folder of static files, and serve it on 127.0.0.1.')
-  .argument('[folder]', 'The folder for the files (default: .playground in the checkout)')
-  .option('--port <number>', 'The port; 0 selects a free one', Number, 8266)
-  .option('--no-serve', 'Only build the folder')
-  .action(async (given: string | undefined, options: { port: number; serve: boolean }) => {
-    const folder = resolve(given ?? join(checkoutRoot, '.playground'));
-    const files = await buildPlayground();
-    await write(files, folder);
-    console.log(`The files are in ${folder}. Any web server can serve them.`);
-    if (options.serve) console.log(`Open http://127.0.0.1:${await serve(files, options.port)}/ (Ctrl-C stops).`);
-  })
-  .parseAsync()
-  .catch(({ code, message }: NodeJS.ErrnoException) =>
-    program.error(`error: ${code === 'EADDRINUSE' ? 'the port is in use. Choose another one with --port' : message}`),
-  );
-
-async function write(files: Files, folder: string): Promise<void> {
-  await mkdir(folder, { recursive: true });
-  const own = new Set(files.keys().map((path) => path.split('/')[0]!));
-  const found = new Set((await readdir(folder)).filter((name) => !name.startsWith('.')));
-  if (found.size > 0 && !found.isSupersetOf(own))
-    throw new Error(`${folder} contains other files than a playground. Choose an empty folder`);
-  for (const name of own) await rm(join(folder, name), { recursive: true, force: true });
-  for (const [path, content] of files) {
-    await mkdir(dirname(join(folder, path)), { recursive: true });
-    await writeFile(join(folder, path), content);
-  }
-}
-
-/** @returns the port */
-async function serve(files: Files, port: number): Promise<number> {
-  const server = createServer(({ url = '/' }, response) => {
-    const path = url.split('?')[0]!.slice(1) || 'index.html';
-    response.writeHead(files.has(path) ? 200 : 404, { 'content-type': contentTypes[extname(path)] ?? 'text/plain' });
-    response.end(files.get(path) ?? '404 page not found\n');
-  });
-  await once(server.listen(port, '127.0.0.1'), 'listening');
-  return (server.address() as AddressInfo).port;
-}
+program.description('Build the playground as a folder of static files, and serve it on 127.0.0.1.');
+await runBuildCommand(program, 'playground', buildPlayground);

@@ -1,0 +1,1 @@
+export { createConfig as default } from '../src/config.ts';

@@ -1,0 +1,26 @@
+import { parseMermaid, renderMermaidSVG } from 'beautiful-mermaid';
+import type { MarkdownRenderer } from 'vitepress';
+
+/** Draws the flowcharts in `mermaid` blocks as SVG during the build. The theme's diagram.css colours them. */
+export function drawDiagrams({ renderer: { rules } }: MarkdownRenderer): void {
+  const renderCode = rules.fence!;
+  rules.fence = (tokens, index, ...rest) => {
+    const { info, content } = tokens[index]!;
+    return info.trim() === 'mermaid' ? draw(content) : renderCode(tokens, index, ...rest);
+  };
+}
+
+function draw(source: string): string {
+  // Unlike GitHub, the library reads `a-->b` as one box with the name `a--`.
+  const misread = parseMermaid(source)
+    .nodes.keys()
+    .find((name) => name.endsWith('-'));
+  if (misread) throw new Error(`a diagram needs spaces around the arrow at "${misread}"`);
+  const svg = renderMermaidSVG(source, { transparent: true, padding: 2, nodeSpacing: 16, layerSpacing: 28 })
+    // The library's style sheet loads a font from another site.
+    .replace(/<style>.*?<\/style>/s, '')
+    // The head at the start of an arrow is already drawn backwards.
+    .replaceAll('auto-start-reverse', 'auto');
+  const width = / width="([\d.]+)"/.exec(svg)?.[1];
+  return `<figure class="diagram" style="--width: ${width}px" v-pre>${svg}</figure>\n`;
+}

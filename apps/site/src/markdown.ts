@@ -1,0 +1,48 @@
+import { slug } from 'github-slugger';
+import type { MarkdownOptions, MarkdownRenderer } from 'vitepress';
+import { drawDiagrams } from './diagrams.ts';
+import { type Repository, rewriteLinks, sourceOf } from './links.ts';
+import { homePage } from './pages.ts';
+
+/** Makes VitePress read Markdown that was written for GitHub. */
+export function markdownOptions(repository: Repository | undefined): MarkdownOptions {
+  return {
+    anchor: { slugify: (title) => slug(title) },
+    theme: { light: 'github-light-default', dark: 'github-dark-default' },
+    // These extensions would change ordinary text, such as `{a,b}` at the end of a line, or `:100:` in an address.
+    attrs: false,
+    component: false,
+    emoji: false,
+    // Addresses without the syntax of a link are examples.
+    linkify: false,
+    config(markdown) {
+      keepBraces(markdown);
+      keepAngleBrackets(markdown);
+      rewriteLinks(markdown, repository);
+      drawDiagrams(markdown);
+    },
+  };
+}
+
+/** Each page becomes a template of Vue, which would evaluate `{{ }}`. VitePress protects only fenced blocks. */
+function keepBraces({ renderer: { rules } }: MarkdownRenderer): void {
+  for (const name of ['text', 'code_inline', 'code_block']) {
+    const render = rules[name]!;
+    rules[name] = (...args) => escapeBraces(render(...args));
+  }
+}
+
+/** Shows `<name>` as text, and drops comments. Only the first page may use HTML other than `<br>`. */
+function keepAngleBrackets({ renderer: { rules }, utils }: MarkdownRenderer): void {
+  for (const name of ['html_inline', 'html_block']) {
+    rules[name] = (tokens, index, _options, env) => {
+      const { content, meta } = tokens[index]!;
+      if (meta?.isPermalinkSymbol || content === '<br>' || sourceOf(env) === homePage) return content;
+      return escapeBraces(utils.escapeHtml(content.replaceAll(/<!--.*?-->/gs, '')));
+    };
+  }
+}
+
+function escapeBraces(html: string): string {
+  return html.replaceAll('{{', '&#123;&#123;');
+}

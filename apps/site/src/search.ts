@@ -1,0 +1,65 @@
+import type { DefaultTheme } from 'vitepress';
+import type { Group } from './contents.ts';
+import { homePage, indexPage, projectPages, routeOf } from './pages.ts';
+import { sourceOf } from './links.ts';
+
+/** VitePress indexes the text below each heading on its own. */
+interface Section {
+  /** The route of the page, and the anchor. */
+  readonly id: string;
+  readonly title: string;
+  /** The headings above this one. The first section of a page has none. */
+  readonly titles: readonly string[];
+  readonly text: string;
+}
+
+/**
+ * Ranks headings above text, a page above a section, and guides above pages that mention every subject.
+ *
+ * VitePress sends the source of these functions to the browser, so they cannot use names from outside themselves.
+ * The exceptions are `_render` and `extractField`, which run only during the build.
+ */
+export function searchOptions(groups: readonly Group[]): DefaultTheme.LocalSearchOptions {
+  return {
+    detailedView: true,
+    _render: (text, env, markdown) =>
+      [homePage, indexPage].includes(sourceOf(env)) ? '' : markdown.renderAsync(text, env),
+    miniSearch: {
+      options: {
+        // The type of these options lacks the two lists, although VitePress passes them on.
+        ...fieldLists,
+        extractField: (section: Section, field) => fieldsOf(section, groups)[field] as string,
+        processTerm: stem,
+      },
+      searchOptions: {
+        combineWith: 'AND',
+        boost: { title: 5, summary: 3, titles: 1, text: 1.5 },
+        boostDocument: (_id, _term, stored) => Number(stored?.['weight']),
+        // Short words such as CA and IP resemble too many others.
+        prefix: (term) => term.length > 2,
+        fuzzy: (term) => (term.length > 6 ? 1 : 0),
+      },
+    },
+  };
+}
+
+const fieldLists = { fields: ['title', 'titles', 'summary', 'text'], storeFields: ['title', 'titles', 'weight'] };
+
+function fieldsOf(section: Section, groups: readonly Group[]): Record<string, unknown> {
+  for (const group of groups) {
+    const entry = group.entries.find(({ file }) => section.id.startsWith(routeOf(file)));
+    if (!entry) continue;
+    const isGuide = group.title !== 'Reference' && !Object.hasOwn(projectPages, entry.file);
+    const summary = section.titles.length === 0 ? `${entry.title} ${entry.description}` : undefined;
+    return { ...section, summary, weight: isGuide ? 1 : 0.4 };
+  }
+  throw new Error(`${indexPage} has no line for ${section.id}`);
+}
+
+/** Gives "rotate", "rotating" and "rotations" one form, and drops the words that only make a query a sentence. */
+function stem(word: string): string | null {
+  const term = word.toLowerCase();
+  if (/^(an?|the|how|do|i|my|to|of|is)$/.test(term)) return null;
+  const singular = term.replace(/(?<=...)ies$/, 'y').replace(/(?<=..[^s])s$/, '');
+  return singular.replace(/(?<=....)(ing|ion|ed|e)$/, '');
+}

@@ -34,6 +34,7 @@ export function createConfig(): UserConfig<DefaultTheme.Config> {
     // By default, VitePress runs each file named config.ts below srcDir.
     additionalConfig: {},
     cacheDir: join(checkoutRoot, 'node_modules/.cache/vitepress'),
+    ignoreDeadLinks: 'localhostLinks',
     router: { prefetchLinks: false },
     markdown: markdownOptions(repository),
     themeConfig: themeOptions(groups, repository),

@@ -1,5 +1,7 @@
-import { parseMermaid, renderMermaidSVG } from 'beautiful-mermaid';
+import { renderMermaidSVG } from 'beautiful-mermaid';
 import type { MarkdownRenderer } from 'vitepress';
+
+const knownArrows = ['-->', '<-->', '---', '-.->', '<-.->', '-.-', '==>', '<==>', '==='];
 
 /** Draws the flowcharts in `mermaid` blocks as SVG during the build. The theme's diagram.css colours them. */
 export function drawDiagrams({ renderer: { rules } }: MarkdownRenderer): void {
@@ -11,11 +13,7 @@ export function drawDiagrams({ renderer: { rules } }: MarkdownRenderer): void {
 }
 
 function draw(source: string): string {
-  // Unlike GitHub, the library reads `a-->b` as one box with the name `a--`.
-  const misread = parseMermaid(source)
-    .nodes.keys()
-    .find((name) => name.endsWith('-'));
-  if (misread) throw new Error(`a diagram needs spaces around the arrow at "${misread}"`);
+  checkArrows(source);
   const svg = renderMermaidSVG(source, { transparent: true, padding: 2, nodeSpacing: 16, layerSpacing: 28 })
     // The library's style sheet loads a font from another site.
     .replace(/<style>.*?<\/style>/s, '')
@@ -23,4 +21,12 @@ function draw(source: string): string {
     .replaceAll('auto-start-reverse', 'auto');
   const width = / width="([\d.]+)"/.exec(svg)?.[1];
   return `<figure class="diagram" style="--width: ${width}px" v-pre>${svg}</figure>\n`;
+}
+
+/** The library silently drops arrows that it does not know, and reads `a-->b` as one box. */
+function checkArrows(source: string): void {
+  const withoutLabels = source.replaceAll(/".*?"|\|.*?\||\[.*?\]|%%.*/g, '');
+  const arrows = withoutLabels.split(/\s+/).filter((word) => /--|==|~~|-\./.test(word));
+  const unknown = arrows.find((arrow) => !knownArrows.includes(arrow));
+  if (unknown) throw new Error(`a diagram has "${unknown}". Use one of ${knownArrows.join(' ')} between spaces`);
 }

@@ -57,7 +57,8 @@ test('a diagram becomes a picture that loads nothing', async () => {
 
 test.each([
   ['[a][b]\n\n[b]: ../absent.ts', 'docs/users.md links to ../absent.ts, which does not exist'],
-  ['```mermaid\nflowchart TD\n  a-->b\n```', 'needs spaces around the arrow'],
+  ['```mermaid\nflowchart TD\n  a-->b\n```', 'a diagram has "a-->b"'],
+  ['```mermaid\nflowchart TD\n  a <---> b\n```', 'a diagram has "<--->"'],
 ])('%j fails the build', async (text, message) => {
   await expect(render(text)).rejects.toThrow(message);
 });

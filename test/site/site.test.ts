@@ -117,6 +117,7 @@ test.each([
   ['backup', 'backup-and-restore'],
   ['CrashLoopBackOff', 'troubleshooting'],
   ['how to upgrade', 'versions'],
+  ['rotati', 'ca-rotation'],
   ['GPU', 'devices'],
   ['wiregard', 'wireguard'],
 ])('a search for "%s" finds %s.md first', async (query, name) => {

@@ -133,6 +133,15 @@ export const clusterSuites: readonly Suite[] = [
     env: { WHERRY_BROWSER: 'firefox' },
   },
   {
+    name: 'site',
+    level: 'all',
+    minutes: 2,
+    files: 'test/site/*.test.ts',
+    covers: ['apps/site', 'scripts/site', 'docs', '*.md'],
+    withoutRoot: true,
+    programs: inTab.programs,
+  },
+  {
     name: 'why',
     level: 'all',
     minutes: 6,

@@ -1,4 +1,4 @@
-import { renderMermaidSVG } from 'beautiful-mermaid';
+import { parseMermaid, renderMermaidSVG } from 'beautiful-mermaid';
 import type { MarkdownRenderer } from 'vitepress';
 
 const knownArrows = ['-->', '<-->', '---', '-.->', '<-.->', '-.-', '==>', '<==>', '==='];
@@ -14,7 +14,8 @@ export function drawDiagrams({ renderer: { rules } }: MarkdownRenderer): void {
 
 function draw(source: string): string {
   checkArrows(source);
-  const svg = renderMermaidSVG(source, { transparent: true, padding: 2, nodeSpacing: 16, layerSpacing: 28 })
+  checkLabels(source);
+  const svg = renderMermaidSVG(source, { transparent: true, padding: 2, nodeSpacing: 16, layerSpacing: 36 })
     // The library's style sheet loads a font from another site.
     .replace(/<style>.*?<\/style>/s, '')
     // The head at the start of an arrow is already drawn backwards.
@@ -29,4 +30,13 @@ function checkArrows(source: string): void {
   const arrows = withoutLabels.split(/\s+/).filter((word) => /--|==|~~|-\./.test(word));
   const unknown = arrows.find((arrow) => !knownArrows.includes(arrow));
   if (unknown) throw new Error(`a diagram has "${unknown}". Use one of ${knownArrows.join(' ')} between spaces`);
+}
+
+/** The library ignores the label of a box that an earlier line has named. */
+function checkLabels(source: string): void {
+  const { nodes } = parseMermaid(source);
+  for (const [, name = '', label] of source.matchAll(/(\w+)[[({]+"?([^"\])}]+)/g)) {
+    if (label !== name && nodes.get(name)?.label === name)
+      throw new Error(`a diagram uses "${name}" before the line with its label`);
+  }
 }

@@ -38,6 +38,7 @@ test.each([
   ['## Limits\n## Limits', 'id="limits-1"'],
   ['[a](README.md#install)', '<a href="/docs/index.html#install">'],
   ['[a](../scripts/up)', '<span class="source-file" title="scripts/up in the repository">a</span>'],
+  ['| a | `b` |\n|-|-|\n| 1 | 2 |\n| 3 | 4 |', '<td data-column="b">4</td>'],
 ])('%j becomes %s', async (text, html) => {
   expect(await render(text)).toContain(html);
 });
@@ -59,6 +60,7 @@ test.each([
   ['[a][b]\n\n[b]: ../absent.ts', 'docs/users.md links to ../absent.ts, which does not exist'],
   ['```mermaid\nflowchart TD\n  a-->b\n```', 'a diagram has "a-->b"'],
   ['```mermaid\nflowchart TD\n  a <---> b\n```', 'a diagram has "<--->"'],
+  ['```mermaid\nflowchart TD\n  a --> b\n  b["Pod"]\n```', 'uses "b" before the line with its label'],
 ])('%j fails the build', async (text, message) => {
   await expect(render(text)).rejects.toThrow(message);
 });

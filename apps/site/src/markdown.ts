@@ -20,6 +20,7 @@ export function markdownOptions(repository: Repository | undefined): MarkdownOpt
       keepAngleBrackets(markdown);
       rewriteLinks(markdown, repository);
       drawDiagrams(markdown);
+      labelCells(markdown);
     },
   };
 }
@@ -41,6 +42,26 @@ function keepAngleBrackets({ renderer: { rules }, utils }: MarkdownRenderer): vo
       return escapeBraces(utils.escapeHtml(content.replaceAll(/<!--.*?-->/gs, '')));
     };
   }
+}
+
+/** Gives each cell of a table the heading of its column, which the theme shows on a phone. */
+function labelCells(markdown: MarkdownRenderer): void {
+  markdown.core.ruler.push('label-cells', ({ tokens }) => {
+    let headings: string[] = [];
+    let column = 0;
+    for (const [index, token] of tokens.entries()) {
+      if (token.type === 'table_open') {
+        headings = [];
+      } else if (token.type === 'th_open') {
+        const parts = tokens[index + 1]?.children ?? [];
+        headings.push(parts.map(({ content }) => content).join(''));
+      } else if (token.type === 'td_open') {
+        const heading = headings[column];
+        if (heading) token.attrSet('data-column', heading);
+        column = (column + 1) % headings.length;
+      }
+    }
+  });
 }
 
 function escapeBraces(html: string): string {

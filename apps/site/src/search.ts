@@ -17,11 +17,10 @@ interface Section {
  * Ranks headings above text, a page above a section, and guides above pages that mention every subject.
  *
  * VitePress sends the source of these functions to the browser, so they cannot use names from outside themselves.
- * The exceptions are `_render` and `extractField`, which run only during the build.
+ * The exceptions are `_render` and those in `options`, which run only during the build.
  */
 export function searchOptions(groups: readonly Group[]): DefaultTheme.LocalSearchOptions {
   return {
-    detailedView: true,
     _render: (text, env, markdown) =>
       [homePage, indexPage].includes(sourceOf(env)) ? '' : markdown.renderAsync(text, env),
     miniSearch: {
@@ -29,9 +28,10 @@ export function searchOptions(groups: readonly Group[]): DefaultTheme.LocalSearc
         // The type of these options lacks the two lists, although VitePress passes them on.
         ...fieldLists,
         extractField: (section: Section, field) => fieldsOf(section, groups)[field] as string,
-        processTerm: stem,
+        processTerm: formsOf,
       },
       searchOptions: {
+        processTerm: stem,
         combineWith: 'AND',
         boost: { title: 5, summary: 3, titles: 1, text: 1.5 },
         boostDocument: (_id, _term, stored) => Number(stored?.['weight']),
@@ -54,6 +54,12 @@ function fieldsOf(section: Section, groups: readonly Group[]): Record<string, un
     return { ...section, summary, weight: isGuide ? 1 : 0.4 };
   }
   throw new Error(`${indexPage} has no line for ${section.id}`);
+}
+
+/** The index also has the whole word, which a half-typed query such as "rotati" needs. */
+function formsOf(word: string): string[] {
+  const root = stem(word);
+  return root ? [...new Set([root, word.toLowerCase()])] : [];
 }
 
 /** Gives "rotate", "rotating" and "rotations" one form, and drops the words that only make a query a sentence. */

@@ -118,6 +118,7 @@ test.each([
   ['CrashLoopBackOff', 'troubleshooting'],
   ['how to upgrade', 'versions'],
   ['rotati', 'ca-rotation'],
+  ['--max-pods', 'daemon-flags'],
   ['GPU', 'devices'],
   ['wiregard', 'wireguard'],
 ])('a search for "%s" finds %s.md first', async (query, name) => {

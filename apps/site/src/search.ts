@@ -17,7 +17,7 @@ interface Section {
  * Ranks headings above text, a page above a section, and guides above pages that mention every subject.
  *
  * VitePress sends the source of these functions to the browser, so they cannot use names from outside themselves.
- * The exceptions are `_render` and those in `options`, which run only during the build.
+ * The exceptions are `_render`, `extractField` and `formsOf`, which run only during the build.
  */
 export function searchOptions(groups: readonly Group[]): DefaultTheme.LocalSearchOptions {
   return {
@@ -28,6 +28,7 @@ export function searchOptions(groups: readonly Group[]): DefaultTheme.LocalSearc
         // The type of these options lacks the two lists, although VitePress passes them on.
         ...fieldLists,
         extractField: (section: Section, field) => fieldsOf(section, groups)[field] as string,
+        tokenize: wordsOf,
         processTerm: formsOf,
       },
       searchOptions: {
@@ -50,10 +51,18 @@ function fieldsOf(section: Section, groups: readonly Group[]): Record<string, un
     const entry = group.entries.find(({ file }) => section.id.startsWith(routeOf(file)));
     if (!entry) continue;
     const isGuide = group.title !== 'Reference' && !Object.hasOwn(projectPages, entry.file);
-    const summary = section.titles.length === 0 ? `${entry.title} ${entry.description}` : undefined;
-    return { ...section, summary, weight: isGuide ? 1 : 0.4 };
+    const weight = isGuide ? 1 : 0.4;
+    if (section.titles.length > 0) return { ...section, weight };
+    return { ...section, summary: `${entry.title} ${entry.description}`, weight: weight * 1.25 };
   }
   throw new Error(`${indexPage} has no line for ${section.id}`);
+}
+
+/** A flag such as --max-pods counts as a word too, so that a search for it finds only sections that have it. */
+function wordsOf(text: string): string[] {
+  const words = text.match(/[\p{L}\p{N}]+/gu) ?? [];
+  const flags = text.match(/--\w[\w-]*/g) ?? [];
+  return [...words, ...flags];
 }
 
 /** The index also has the whole word, which a half-typed query such as "rotati" needs. */

@@ -55,12 +55,16 @@ export class ControlPlaneProcesses implements AsyncDisposable {
   }
 
   get apiserverPid(): number {
-    return this.#children.get('apiserver')!.pid;
+    const apiserver = this.#children.get('apiserver');
+    if (apiserver === undefined) throw new Error('the apiserver has not been started');
+    return apiserver.pid;
   }
 
   /** Returns a new client for the administrator. */
   client(): RestClient {
-    return new RestClient(clusterClientConfig(this.paths)!);
+    const config = clusterClientConfig(this.paths);
+    if (config === undefined) throw new Error(`${this.paths.config} has no kubeconfig`);
+    return new RestClient(config);
   }
 
   /** Starts the apiserver, or stops it and starts it again. Resolves when it is ready. */

@@ -1,3 +1,4 @@
+// These tests depend on their order: the pages of a version share one cluster.
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { startCluster, type Cluster } from '@wherry/standalone';

@@ -1,3 +1,4 @@
+// These tests depend on their order: most pages use the cluster that docs/getting-started.md starts.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,33 +11,36 @@ import { loadPrometheusImage } from '../../harness/hosts/prometheus.ts';
 import { runPage, type PageOptions } from '../../harness/pages/run-page.ts';
 import { readerHere } from '../../harness/pages/readers.ts';
 
-/** Pages that run on this host, one after another. A page may continue with the cluster of the one before. */
-const pages: [page: string, includes?: PageOptions['includes']][] = [
-  ['README.md'],
-  ['docs/getting-started.md', ({ section }) => section !== 'Stop'],
-  ['docs/how-a-pod-is-born.md'],
-  ['docs/tracing.md', ({ section }) => ['Trace an object', 'Read the trace of the apiserver'].includes(section)],
-  ['docs/why.md'],
-  ['docs/time-travel.md'],
-  ['docs/writing-a-controller.md'],
-  ['docs/load-balancers.md'],
-  ['docs/troubleshooting.md'],
-  ['docs/settings.md'],
-  ['docs/networking.md'],
-  ['docs/encryption-at-rest.md'],
-  ['docs/audit-log.md'],
-  ['docs/cis.md'],
-  ['docs/dashboard.md'],
-  ['docs/operations.md'],
-  ['docs/backup-and-restore.md'],
-  ['docs/certificates-and-addresses.md'],
-  ['docs/users.md'],
-  ['docs/vertical-autoscaling.md'],
-  ['docs/monitoring.md'],
-  ['docs/add-ons.md'],
-  ['docs/gateway.md'],
-  ['docs/getting-started.md', ({ section }) => section === 'Stop'],
-  ['docs/high-availability.md'],
+/** Pages that run on this host, one after another. */
+const pages: { page: string; includes?: PageOptions['includes'] }[] = [
+  { page: 'README.md' },
+  { page: 'docs/getting-started.md', includes: ({ section }) => section !== 'Stop' },
+  { page: 'docs/how-a-pod-is-born.md' },
+  {
+    page: 'docs/tracing.md',
+    includes: ({ section }) => ['Trace an object', 'Read the trace of the apiserver'].includes(section),
+  },
+  { page: 'docs/why.md' },
+  { page: 'docs/time-travel.md' },
+  { page: 'docs/writing-a-controller.md' },
+  { page: 'docs/load-balancers.md' },
+  { page: 'docs/troubleshooting.md' },
+  { page: 'docs/settings.md' },
+  { page: 'docs/networking.md' },
+  { page: 'docs/encryption-at-rest.md' },
+  { page: 'docs/audit-log.md' },
+  { page: 'docs/cis.md' },
+  { page: 'docs/dashboard.md' },
+  { page: 'docs/operations.md' },
+  { page: 'docs/backup-and-restore.md' },
+  { page: 'docs/certificates-and-addresses.md' },
+  { page: 'docs/users.md' },
+  { page: 'docs/vertical-autoscaling.md' },
+  { page: 'docs/monitoring.md' },
+  { page: 'docs/add-ons.md' },
+  { page: 'docs/gateway.md' },
+  { page: 'docs/getting-started.md', includes: ({ section }) => section === 'Stop' },
+  { page: 'docs/high-availability.md' },
 ];
 
 const folder = mkdtempSync(join(tmpdir(), 'wherry-docs-reader-'));
@@ -48,7 +52,7 @@ afterAll(async () => {
   await down();
 });
 
-test.for(pages)('the commands in %s have the documented results', async ([page, includes]) => {
+test.for(pages)('the commands in $page have the documented results', async ({ page, includes }) => {
   if (page === 'docs/add-ons.md') await loadTraefikImage();
   if (page === 'docs/gateway.md') writeFileSync('/tmp/standard-install.yaml', gatewayDefinitionsManifest());
   if (page === 'docs/monitoring.md') await loadPrometheusImage();

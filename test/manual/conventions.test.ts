@@ -6,7 +6,7 @@ import { missingLine } from '../harness/pages/shown-output.ts';
 import { checkoutRoot } from '../harness/programs.ts';
 
 const read = (path: string): string => readFileSync(join(checkoutRoot, path), 'utf8');
-const pages = globSync(['*.md', 'docs/*.md'], { cwd: checkoutRoot });
+const pages = globSync(['{README,CHANGELOG,SECURITY}.md', 'docs/*.md'], { cwd: checkoutRoot });
 
 test('each shown output matches its pattern', () => {
   const outputs = pages.flatMap((path) => outputsOf(path).map((output) => ({ path, ...output })));

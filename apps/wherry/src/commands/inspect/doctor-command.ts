@@ -109,7 +109,8 @@ function readKnownHost(paths: ClusterPaths): { host?: Host | undefined; isUp: bo
   } catch (error) {
     // Only root can read the record. The defaults describe a host of `up` well enough.
     if (isUp && process.getuid?.() !== 0) return { isUp, findings: [] };
-    return { isUp, findings: [{ check: 'record', ok: false, fatal: true, problem: (error as Error).message }] };
+    const check = isUp ? 'settings' : 'record';
+    return { isUp, findings: [{ check, ok: false, fatal: true, problem: (error as Error).message }] };
   }
 }
 

@@ -35,6 +35,7 @@ import { playHint, requireRootOnLinux } from '../../host/requirements.ts';
 import { countControlPlanes } from '../../host/store-folders.ts';
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
 import { chooseUpRuntime, ensurePrograms, ensureRuntime, runtimeTitle } from '../../runtimes/ensure-runtime.ts';
+import { unusedDirectoryWarning } from '../../store/backups/schedule.ts';
 import { describeStoreStatus } from '../../store/join-store.ts';
 import { requireStore } from '../../store/missing-store.ts';
 import { requireFurtherStores } from '../../store/read-store.ts';
@@ -125,6 +126,8 @@ export async function up(options: UpOptions): Promise<void> {
   await startDaemons(context, ['controller-manager', 'scheduler', 'kubelet', 'kube-proxy']);
   // Settings with which a daemon does not start are not used again.
   updateHost(paths, host);
+  const backupWarning = unusedDirectoryWarning(paths, host);
+  if (backupWarning !== undefined) progress.warn(backupWarning);
   if (controlPlanes > 1) await progress.step('store', () => describeStoreStatus(paths));
   await using admin = hostAdminClient(paths);
   await waitForNode(context, admin);

@@ -1,6 +1,6 @@
 import { findRuntimeProtocol, type RuntimeProtocol } from '@wherry/basics';
 import { CliError } from '@wherry/command-line/errors';
-import { readHost } from './host.ts';
+import { readHostRuntime, unreadableCodes } from './host.ts';
 import { type ClusterPaths, defaultContainerdEndpoint, defaultCrioEndpoint, defaultDockerEndpoint } from './paths.ts';
 
 const named = new Map([
@@ -27,7 +27,7 @@ export function runtimeChangeProblems(given: string | undefined, recorded: strin
 
 /** Returns the runtime that this host has recorded, or else the one that answers. Docker is preferred. */
 export async function defaultRuntime(paths: ClusterPaths): Promise<string> {
-  return readHost(paths)?.runtimeEndpoint ?? (await answeringRuntime()) ?? defaultDockerEndpoint;
+  return readHostRuntime(paths) ?? (await answeringRuntime()) ?? defaultDockerEndpoint;
 }
 
 export async function answeringRuntime(): Promise<string | undefined> {
@@ -61,11 +61,15 @@ export async function protocolAt(endpoint: string, timeoutMs = 60_000): Promise<
 }
 
 /** Returns the runtime of a host of `up` for `down` and `reset`. If its record is lost, they use the one that answers. */
-export async function findUpRuntime(paths: ClusterPaths): Promise<string | undefined> {
+export async function findUpRuntime(
+  paths: ClusterPaths,
+  findAnswering = answeringRuntime,
+): Promise<string | undefined> {
   try {
-    return readHost(paths)?.runtimeEndpoint;
+    return readHostRuntime(paths);
   } catch (error) {
-    if (!(error instanceof CliError)) throw error;
-    return await answeringRuntime();
+    const { code = '' } = error as NodeJS.ErrnoException;
+    if (!(error instanceof CliError) && !unreadableCodes.includes(code)) throw error;
+    return await findAnswering();
   }
 }

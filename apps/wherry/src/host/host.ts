@@ -21,6 +21,9 @@ import { chooseAddresses } from './network/node-addresses.ts';
 import { type ClusterPaths, commandFor, defaultDockerEndpoint } from './paths.ts';
 import { countControlPlanes } from './store-folders.ts';
 
+/** The errors for a record that exists, but cannot be read. They must not stop `doctor`, `down` or `reset`. */
+export const unreadableCodes: readonly string[] = ['EACCES', 'EISDIR', 'EIO'];
+
 /**
  * Returns the record of this host, whichever command and version has written it. A host of `wherry up` keeps no address
  * and may have none at the moment, so its `nodeIp` is empty.
@@ -42,6 +45,11 @@ export function readHost(paths: ClusterPaths): Host | undefined {
 export function readJoinedHost(paths: ClusterPaths): Host | undefined {
   const host = isUpHost(paths) ? undefined : readHost(paths);
   return host && setupOf(host).hasOtherHosts ? host : undefined;
+}
+
+/** Returns the socket of this host's runtime. In the old format, it does not depend on intact settings. */
+export function readHostRuntime(paths: ClusterPaths): string | undefined {
+  return hasOldFormat(paths) ? readOldRuntime(paths) : readHost(paths)?.runtimeEndpoint;
 }
 
 /** Returns this host, or undefined if it has no cluster or is still being set up. */
@@ -85,7 +93,7 @@ export function hostRecords(paths: ClusterPaths): [RecordFile, ...RecordFile[]] 
 
 /** Whether `wherry up` has set up this host. If the record is lost, or only root can read it, other files decide. */
 export function isUpHost(paths: ClusterPaths): boolean {
-  const stored = unlessFailing(['EACCES'], () => readRecord<StoredHost>(hostRecord(paths)).value);
+  const stored = unlessFailing(unreadableCodes, () => readRecord<StoredHost>(hostRecord(paths)).value);
   if (stored !== undefined) return setupOf(decodeHost(stored, hostRecordPath(paths))).command === 'up';
   if (hasState(paths, 'services')) return false;
   const filesOfUp = [

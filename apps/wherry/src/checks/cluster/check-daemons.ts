@@ -3,7 +3,7 @@ import { hostDaemons } from '../../daemons/host-daemons.ts';
 import type { DaemonState, DaemonManager } from '../../daemons/managers/daemon-manager.ts';
 import { healthProblem } from '../../daemons/managers/health.ts';
 import { readRecord, recordFile } from '../../host/files/record-file.ts';
-import { hostRecordPath, readJoinedHost } from '../../host/host.ts';
+import { hostRecordPath, isUpHost, readJoinedHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 
 const versionTimeoutMs = 10_000;
@@ -35,9 +35,10 @@ export async function checkDaemons(paths: ClusterPaths, daemons: Daemons): Promi
 /** The units of systemd keep running without the data disk, which has the service files. */
 async function listDaemons(paths: ClusterPaths, daemons: Daemons): Promise<DaemonState[]> {
   const recorded = await daemons.list();
+  if (isUpHost(paths)) return recorded;
   // Another check reports a lost record of the host.
-  const host =
-    readRecord(recordFile(paths, hostRecordPath(paths))).value === undefined ? undefined : readJoinedHost(paths);
+  if (readRecord(recordFile(paths, hostRecordPath(paths))).value === undefined) return recorded;
+  const host = readJoinedHost(paths);
   if (host === undefined) return recorded;
   const lost = hostDaemons(paths, host).filter(({ name }) => recorded.every((daemon) => daemon.name !== name));
   const units = await Promise.all(lost.map(async (component) => (await daemons.findUnit?.(component)) ?? []));

@@ -21,8 +21,8 @@ import type { ClusterPaths } from '../../host/paths.ts';
 export function hasStateFolder(paths: ClusterPaths): boolean {
   const has = (name: string): boolean => existsSync(join(paths.state, name));
   if (has('sysctls-before.json') || has('services/kubelet.json')) return true;
-  // `down --keep-data` leaves neither of these.
-  return isUpHost(paths) && (has('copies/host.json') || has('runtime.json'));
+  // `down --keep-data` leaves neither of these. The copy of host.json is no sign: `settings` writes it without the disk.
+  return isUpHost(paths) && (has('apiserver/log') || has('runtime.json'));
 }
 
 /** Returns the damaged records that have an intact copy. */

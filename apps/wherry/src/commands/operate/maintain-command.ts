@@ -3,7 +3,7 @@ import { demoImage, recordImage } from '../../add-ons/images/image-record.ts';
 import { updateAdminKubeconfig } from '../../certs/users/admin-user.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
-import { requireHost } from '../../host/host.ts';
+import { requireHost, updateHost } from '../../host/host.ts';
 import { withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
@@ -46,9 +46,11 @@ Each host runs this command by itself, at its start and regularly afterwards. It
   },
 });
 
-async function recordDemoImage(paths: ClusterPaths): Promise<void> {
+export async function recordDemoImage(paths: ClusterPaths): Promise<void> {
   requireHost(paths);
   using _lock = await lockHost(paths);
+  // The oldest hosts of `up` have no record yet. Beside a list of images, a missing record would count as lost.
+  updateHost(paths, requireHost(paths));
   recordImage(paths, demoImage);
 }
 

@@ -1,3 +1,4 @@
+// These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Host } from '../../harness/hosts/host.ts';

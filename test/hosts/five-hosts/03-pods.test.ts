@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, sharedCluster } from '../../harness/hosts/cluster.ts';
 import { controlPort, type Peer, peerImage, peerPod } from '../../harness/hosts/peers.ts';
 import { Space } from '../../harness/hosts/space.ts';
-import { nodes, pods, type Pod } from '@wherry/api';
+import { nodes, type Pod, pods, readyCondition } from '@wherry/api';
 import { eventually } from '../../harness/wait.ts';
 
 /** One pod on every node of a cluster with VXLAN. */
@@ -31,7 +31,7 @@ test('there are five nodes, and the three control planes run no pods of users', 
   expect(
     items.map(({ metadata, spec, status }) => ({
       name: metadata.name,
-      ready: status?.conditions?.find(({ type }) => type === 'Ready')?.status,
+      ready: readyCondition({ status })?.status,
       address: status?.addresses?.find(({ type }) => type === 'InternalIP')?.address,
       role: metadata.labels?.[label],
       taints: spec.taints?.map(({ key, effect }) => `${key}:${effect}`),

@@ -1,4 +1,5 @@
-import { configMaps, leases, nodes, pods, services, type Pod } from '@wherry/api';
+// These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
+import { configMaps, leases, nodes, type Pod, pods, readyCondition, services } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, isReady, sharedCluster } from '../../harness/hosts/cluster.ts';
 import { healthy, ofControlPlane, ofWorker } from '../../harness/hosts/daemons.ts';
@@ -32,7 +33,7 @@ const url = (host: Host): string => `http://${host.address}:${port}/`;
 async function nodeIs(host: Host, status: 'True' | 'Unknown'): Promise<void> {
   await eventually(`node ${host.name} is Ready: ${status}`, async () => {
     const node = await cluster.client.resource(nodes).get(host.name);
-    return node.status?.conditions?.find(({ type }) => type === 'Ready')?.status === status;
+    return readyCondition(node)?.status === status;
   });
 }
 

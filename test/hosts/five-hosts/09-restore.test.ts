@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { configMaps, nodes, pods } from '@wherry/api';
+import { configMaps, isNodeReady, nodes, pods } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { wherry } from '../../harness/programs.ts';
 import { type Cluster, sharedCluster } from '../../harness/hosts/cluster.ts';
@@ -50,7 +50,7 @@ test('after all members are restored from one backup, later changes are gone and
   expect(names.filter((name) => name !== 'kube-root-ca.crt')).toEqual(['precious']);
   await eventually('all nodes are ready', async () => {
     const { items } = await client.resource(nodes).list();
-    return items.every(({ status }) => status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True');
+    return items.every(isNodeReady);
   });
   expect((await first.wherryOk(['etcd', 'member', 'list'])).match(/started/g)).toHaveLength(controlPlanes.length);
   await write('new');

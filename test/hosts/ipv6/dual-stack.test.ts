@@ -1,3 +1,4 @@
+// These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
 import { pods } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Cluster, loadPeerImage } from '../../harness/hosts/cluster.ts';

@@ -1,6 +1,7 @@
+// These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { daemonSets, networkPolicies, nodes, pods, services, type Pod } from '@wherry/api';
+import { daemonSets, networkPolicies, nodes, type Pod, pods, readyCondition, services } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ensureNodeImage } from '../../../apps/wherry/src/add-ons/images/node-image.ts';
 import { requireHostRuntime } from '../../../apps/wherry/src/runtimes/open-runtime.ts';
@@ -60,7 +61,7 @@ afterAll(async () => {
 
 const nodeStates = async (): Promise<string[]> =>
   (await cluster.client.resource(nodes).list()).items.map(({ status }) => {
-    const ready = status?.conditions?.find(({ type }) => type === 'Ready')?.status;
+    const ready = readyCondition({ status })?.status;
     return `${/^\w+:\/\/(\d\.\d)?/.exec(status?.nodeInfo?.containerRuntimeVersion ?? '')?.[0]} ${ready}`;
   });
 const states = (ready: string): string[] =>

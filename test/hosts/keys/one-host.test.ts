@@ -1,3 +1,4 @@
+// These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
 import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

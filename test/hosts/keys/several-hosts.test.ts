@@ -1,3 +1,4 @@
+// These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, totalmem } from 'node:os';

@@ -145,7 +145,8 @@ function withoutNewRules(now: Recorded, before: Recorded): Recorded {
 /** Returns the id of an object, such as `Deployment.apps kept/web`. */
 function idOf({ apiVersion, kind, metadata: { namespace, name } }: Recorded): string {
   const [group] = apiVersion.includes('/') ? apiVersion.split('/') : [];
-  return `${kind}${group === undefined ? '' : `.${group}`} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
+  const type = group === undefined ? kind : `${kind}.${group}`;
+  return namespace === undefined ? `${type} ${name}` : `${type} ${namespace}/${name}`;
 }
 
 function differences(before: unknown, after: unknown, path: string): string[] {

@@ -1,3 +1,4 @@
+// These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
 import { readFile } from 'node:fs/promises';
 import { nodes, pods } from '@wherry/api';
 import { wireguard } from '@wherry/api/wireguard';

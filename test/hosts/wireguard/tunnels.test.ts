@@ -1,3 +1,4 @@
+// These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { wireguard } from '@wherry/api/wireguard';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { nodes } from '@wherry/api';
+import { isNodeReady, nodes } from '@wherry/api';
 import { retry } from '@wherry/basics';
 import { deployFilePath } from '@wherry/bundle/program-path';
 import { loadKubeconfig, RestClient } from '@wherry/client';
@@ -10,7 +10,6 @@ import {
   clusterPaths,
   defaultClusterConfiguration,
   runWherry,
-  isNodeReady,
 } from '@wherry/wherry/for-compose';
 import { passesHealthCheck } from './load-balancer.ts';
 

@@ -3,7 +3,6 @@ export { buildAppImages } from './add-ons/images/app-images.ts';
 export { buildDemoImage } from './add-ons/images/demo.ts';
 export { keepAddOnsCurrent } from './add-ons/keep-add-ons-current.ts';
 export { ensureBootstrapObjects } from './certs/bootstrap/bootstrap-objects.ts';
-export { isNodeReady } from './checks/node-state.ts';
 export { defaultClusterConfiguration } from './config/cluster-configuration.ts';
 export { createKubeletLink } from './host/files/kubelet-link.ts';
 export { hasHadStore } from './host/store-folders.ts';

@@ -59,7 +59,8 @@ async function keepCurrent(
     const { messages, failed } = isEnabled
       ? await applyAddOn(client, addOn, { record, values })
       : await removeAddOn(client, addOn, { record, values });
-    return { name, state: failed ? 'failed' : isEnabled ? 'updated' : 'disabled', messages };
+    if (failed) return { name, state: 'failed', messages };
+    return { name, state: isEnabled ? 'updated' : 'disabled', messages };
   } catch (error) {
     return { name, state: 'failed', messages: [(error as Error).message] };
   }

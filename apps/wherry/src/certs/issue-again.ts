@@ -27,7 +27,7 @@ export async function issuePair(
   { name, signer }: { name: string; signer: string },
   now: Date,
 ): Promise<void> {
-  // A host of `wherry up` records no address.
+  // `readHost` returns a host of `wherry up` without an address.
   const host = recorded.nodeIp === '' ? { ...recorded, ...chooseAddresses(recorded.cluster.networking) } : recorded;
   const options = {
     ...clusterLeaves(apiserverNames(host)),
@@ -63,8 +63,10 @@ export async function issueKubeconfig(paths: ClusterPaths, host: Host, name: Ide
 async function userOf(paths: ClusterPaths, host: Host, name: IdentityName, now: Date): Promise<KubeconfigUser> {
   const hasPair = !setupOf(host).usesBootstrapToken || (name !== 'kubelet' && name !== 'kube-proxy');
   if (hasPair) return certificateUser(readPair(paths, `${name}-client`));
-  if (name === 'kube-proxy')
-    return certificateUser(await (host.role === 'worker' ? requestAsNode(paths) : issueClient(paths, host, name, now)));
+  if (name === 'kube-proxy') {
+    if (host.role === 'worker') return certificateUser(await requestAsNode(paths));
+    return certificateUser(await issueClient(paths, host, name, now));
+  }
   const file = certificatePath(paths, kubeletClientCertificate);
   return { 'client-certificate': file, 'client-key': file };
 }

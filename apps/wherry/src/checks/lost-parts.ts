@@ -9,7 +9,9 @@ import { findMissingImages } from '../runtimes/missing-images.ts';
 
 /** Whether something is gone that a command put on this host. The daemons repair their rules and sysctls themselves. */
 export async function hasLostParts(paths: ClusterPaths, host: Host): Promise<boolean> {
-  return hasLostKubeletLink(paths) || ((await findLostImages(paths, host)) ?? []).length > 0;
+  if (hasLostKubeletLink(paths)) return true;
+  const lostImages = await findLostImages(paths, host);
+  return lostImages !== undefined && lostImages.length > 0;
 }
 
 export function hasLostKubeletLink(paths: ClusterPaths): boolean {
@@ -29,7 +31,7 @@ export function mustMove({ movedFrom, followsAddress, nodeIp }: Host): boolean {
 }
 
 /** A move replaces the secondary address too, so this is false while one is due. */
-export function hasLostSecondaryAddress(host: Host): boolean {
+export function hasLostSecondaryAddress(host: Host): host is Host & { secondaryNodeIp: string } {
   const { followsAddress, secondaryNodeIp } = host;
   return followsAddress === true && secondaryNodeIp !== undefined && !hasAddress(secondaryNodeIp) && !mustMove(host);
 }

@@ -1,4 +1,4 @@
-import { type Node, nodes } from '@wherry/api';
+import { type Node, nodes, readyCondition } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 
@@ -11,15 +11,11 @@ export async function findNode(client: RestClient, name: string): Promise<Node |
   }
 }
 
-export function isNodeReady(node: Node): boolean {
-  return isNodeReadySince(node, 0);
-}
-
 /**
  * Returns whether the kubelet has reported Ready since the given time. It compares whole seconds, like API timestamps.
  */
 export function isNodeReadySince(node: Node, sinceMs: number): boolean {
-  const condition = node.status?.conditions?.find(({ type }) => type === 'Ready');
+  const condition = readyCondition(node);
   if (condition?.status !== 'True') return false;
   return Date.parse(condition.lastHeartbeatTime ?? '') >= Math.floor(sinceMs / 1000) * 1000;
 }

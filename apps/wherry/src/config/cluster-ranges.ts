@@ -33,7 +33,10 @@ export function familiesOf({ serviceSubnet }: ClusterRanges): Family[] {
   return parseRanges(serviceSubnet).map(({ family }) => family);
 }
 
-/** Returns a field in one spelling, for flags and comparisons. IPv4 ranges stay as released versions have passed them. */
+/**
+ * Returns the canonical form of a list of ranges, for flags and comparisons. The host bits of an IPv6 range are cleared.
+ * An IPv4 range keeps them, because released versions passed them to the daemons.
+ */
 export function canonicalRanges(text: string): string {
   return parseRanges(text)
     .map((range) => formatCidr(range.family === 6 ? networkOf(range) : range))
@@ -84,19 +87,26 @@ function listProblems(flag: RangeFlag, text: string): string[] {
 }
 
 function podSizeProblems(range: Cidr, nodeMask: number): string[] {
-  if (range.family === 4) return sizeProblems(podFlag, range, [8, 23], '; each node gets a /24 of it');
+  if (range.family === 4)
+    return sizeProblems(podFlag, range, { shortest: 8, longest: 23 }, '; each node gets a /24 of it');
   if (!Number.isInteger(nodeMask) || nodeMask < 32 || nodeMask > 124)
     return [`controller-manager: --${nodeMaskFlag} must be a number from 32 to 124`];
   const reason = `; each node gets a /${nodeMask} of it, unless the controller-manager's flag --${nodeMaskFlag} sets another size`;
-  return sizeProblems(podFlag, range, [nodeMask - maxNodeBits, nodeMask - 1], reason);
+  return sizeProblems(podFlag, range, { shortest: nodeMask - maxNodeBits, longest: nodeMask - 1 }, reason);
 }
 
 /** A range has at most 2^20 addresses, as with kubeadm, and room for the address of the DNS Service. */
 function serviceSizeProblems(range: Cidr): string[] {
-  return sizeProblems(serviceFlag, range, range.family === 4 ? [12, 27] : [108, 123]);
+  const limits = range.family === 4 ? { shortest: 12, longest: 27 } : { shortest: 108, longest: 123 };
+  return sizeProblems(serviceFlag, range, limits);
 }
 
-function sizeProblems(flag: RangeFlag, range: Cidr, [shortest, longest]: [number, number], reason = ''): string[] {
+interface PrefixLimits {
+  shortest: number;
+  longest: number;
+}
+
+function sizeProblems(flag: RangeFlag, range: Cidr, { shortest, longest }: PrefixLimits, reason = ''): string[] {
   if (range.prefix >= shortest && range.prefix <= longest) return [];
   const size = range.prefix > longest ? 'small' : 'large';
   const remedy = `choose an IPv${range.family} range between /${shortest} and /${longest}`;
@@ -106,11 +116,12 @@ function sizeProblems(flag: RangeFlag, range: Cidr, [shortest, longest]: [number
 function familyProblems(pods: readonly Cidr[], services: readonly Cidr[]): string[] {
   const describe = (ranges: readonly Cidr[]): string => ranges.map(({ family }) => `IPv${family}`).join(',');
   if (describe(pods) === describe(services)) return [];
-  const [flag, model] =
-    services.length > pods.length || (services.length === pods.length && pods.every(({ family }) => family === 4))
-      ? ([podFlag, services] as const)
-      : ([serviceFlag, pods] as const);
-  const example = model.map(({ family }) => examples[flag][family]).join(',');
+  // The example changes the flag with fewer ranges, or else the one with only IPv4, which probably has its default.
+  const hasOnlyIpv4Pods = pods.every(({ family }) => family === 4);
+  const changesPods = services.length > pods.length || (services.length === pods.length && hasOnlyIpv4Pods);
+  const flag = changesPods ? podFlag : serviceFlag;
+  const keptRanges = changesPods ? services : pods;
+  const example = keptRanges.map(({ family }) => examples[flag][family]).join(',');
   return [
     `${podFlag} is ${describe(pods)}, but ${serviceFlag} is ${describe(services)}; give both the same IP families in the same order, for example with ${flag}=${example}`,
   ];

@@ -10,5 +10,9 @@ export function unlessFailing<T>(expectedCodes: readonly string[], work: () => T
 
 /** Like `unlessFailing`, for a call without a result. */
 export function succeeds(expectedCodes: readonly string[], work: () => void): boolean {
-  return unlessFailing(expectedCodes, () => [work()]) !== undefined;
+  const isDone = unlessFailing(expectedCodes, () => {
+    work();
+    return true;
+  });
+  return isDone === true;
 }

@@ -27,9 +27,10 @@ export async function installPackages(
     hasWarned = true;
     return true;
   };
-  const patience = { timeoutMs: Number(given) * 1_000, intervalMs: 2_000, isTemporary };
+  const retryLimits = { timeoutMs: Number(given) * 1_000, intervalMs: 2_000, isTemporary };
   try {
-    for (const args of installCalls(manager, packages)) await retry(() => runProgram(manager, args, options), patience);
+    for (const args of installCalls(manager, packages))
+      await retry(() => runProgram(manager, args, options), retryLimits);
   } catch (error) {
     const lock = heldLockIn(error);
     if (lock === undefined) throw installError(manager, packages, error);

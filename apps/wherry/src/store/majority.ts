@@ -60,7 +60,9 @@ export function quorumProblem(members: readonly MemberHealth[], ownEndpoint: str
   if (others.length === 0) return undefined;
   const unhealthy = others.filter(({ problem }) => problem !== undefined && !isOnlyFull(problem));
   const quorum = Math.floor(voters.length / 2) + 1;
-  if (voters.length === 2 ? unhealthy.length === 0 : others.length - unhealthy.length >= quorum) return undefined;
+  // Two members lose their quorum with any restart, so the other one only has to be healthy.
+  const mayRestart = voters.length === 2 ? unhealthy.length === 0 : others.length - unhealthy.length >= quorum;
+  if (mayRestart) return undefined;
   const names = unhealthy.map(({ name, id, problem }) => `${name || id}: ${problem}`).join('; ');
   return `the store would lose its quorum while this host restarts, because other members do not work (${names})`;
 }

@@ -25,8 +25,10 @@ export function missingStoreProblem(
 ): string | undefined {
   const folder = apiserverDataFolder(paths, plane);
   if (!hasHadStore(paths) || !isStoreMissing(folder)) return undefined;
-  const [start, copy, remove] =
-    readJoinedHost(paths) === undefined ? ['up', 'recover', 'down'] : ['restart', 'recover --from=ADDRESS', 'reset'];
+  const { start, copy, remove } =
+    readJoinedHost(paths) === undefined
+      ? { start: 'up', copy: 'recover', remove: 'down' }
+      : { start: 'restart', copy: 'recover --from=ADDRESS', remove: 'reset' };
   return `this control plane has had a store, but ${shellWord(folder)} contains none. Choose one:
   mount its disk, and start the daemons:     ${command(start)}
   copy the data from another control plane:  ${command(copy)}

@@ -13,7 +13,7 @@ import { EtcdClient, type EtcdClientOptions, NoMemberError, isMemberStarted, typ
 import { requireStore } from './missing-store.ts';
 
 /** An apiserver that is starting has locked its data directory, but does not answer yet. */
-const patience = { timeoutMs: 15_000, intervalMs: 500 };
+const retryLimits = { timeoutMs: 15_000, intervalMs: 500 };
 
 /** Length of the SHA-256 checksum at the end of a snapshot file. */
 const hashBytes = 32;
@@ -73,7 +73,7 @@ export function readKnownMembers(paths: ClusterPaths, plane: ControlPlane): Prom
     using etcd = new EtcdClient({ pki: paths.pki, endpoints: [plane.clientUrl] });
     return (await etcd.call(clusterService.memberList, { linearizable: false }, plane.clientUrl)).members;
   };
-  return retry(() => ask().catch(() => readStoredMembers(apiserverDataFolder(paths, plane))), patience);
+  return retry(() => ask().catch(() => readStoredMembers(apiserverDataFolder(paths, plane))), retryLimits);
 }
 
 /** @throws {CliError} if one of the further control planes of `up` is a member of the store, but has lost its data */

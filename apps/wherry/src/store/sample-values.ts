@@ -49,10 +49,13 @@ async function isUnreadable(client: RestClient, key: string): Promise<boolean> {
   const [plural, ...group] = resource.split('.');
   const get = <T>(path: string): Promise<T> => client.request<T>({ method: 'GET', path, timeoutMs });
   try {
-    const found =
-      group.length > 0 && (await get<{ preferredVersion: { groupVersion: string } }>(`/apis/${group.join('.')}`));
-    const api = found ? `/apis/${found.preferredVersion.groupVersion}` : '/api/v1';
-    await get(`${api}${names.length > 1 ? `/namespaces/${names[0]}` : ''}/${plural}/${names.at(-1)}`);
+    let api = '/api/v1';
+    if (group.length > 0) {
+      const found = await get<{ preferredVersion: { groupVersion: string } }>(`/apis/${group.join('.')}`);
+      api = `/apis/${found.preferredVersion.groupVersion}`;
+    }
+    const scope = names.length > 1 ? `/namespaces/${names[0]}` : '';
+    await get(`${api}${scope}/${plural}/${names.at(-1)}`);
     return false;
   } catch (error) {
     // Without a majority, every further request would wait for its time limit.

@@ -40,13 +40,14 @@ export async function changeFiles(
   plan: Plan,
   stage: number,
 ): Promise<readonly DaemonName[]> {
-  const ofNode = ({ usedBy }: KnownCertificate): boolean => nodeDaemons.includes(usedBy as DaemonName);
+  const isForNode = ({ usedBy }: KnownCertificate): boolean => nodeDaemons.includes(usedBy as DaemonName);
   if (stage === stages.trust) {
     changeTrust(paths, plan, (now, next) => [...now, next]);
     return daemonNames;
   }
   if (stage === stages.nodes) {
-    await (host.role === 'worker' ? requestNodeCertificates(paths, host, plan) : signAgain(paths, ofNode));
+    if (host.role === 'worker') await requestNodeCertificates(paths, host, plan);
+    else await signAgain(paths, isForNode);
     removeOldKubeletCertificates(paths, newAuthorityOf(plan));
     return nodeDaemons;
   }
@@ -64,7 +65,7 @@ export async function changeFiles(
   if (keys === undefined) throw new CliError(`this control plane has not got the new keys; ${rotateRemedy}`);
   changeTrust(paths, plan, (now, next) => [next, ...now], keys);
   // The API keeps its certificate for now, so that clients which know only the old authority still work.
-  await signAgain(paths, (known) => !ofNode(known) && known.name !== 'apiserver');
+  await signAgain(paths, (known) => !isForNode(known) && known.name !== 'apiserver');
   await issuePair(paths, host, { name: 'super-admin-client', signer: 'ca' }, new Date());
   await issueKubeconfig(paths, host, 'super-admin', new Date());
   await withHostClient(paths, (client) => updateAdminKubeconfig(paths, client));
@@ -95,7 +96,8 @@ async function signAgain(paths: ClusterPaths, isChosen: (known: KnownCertificate
   for (const { known, cert } of findCertificates(paths).certificates) {
     if (cert === undefined || !isChosen(known)) continue;
     const ca = readPair(paths, certificateAuthorities[known.authority].path);
-    if (findSigner(cert, pemBlocks(ca.cert).slice(1).join('')) !== undefined)
+    const oldAuthorities = pemBlocks(ca.cert).slice(1).join('');
+    if (findSigner(cert, oldAuthorities) !== undefined)
       await saveCertificate(paths, known, await renew(cert, ca, new Date()));
   }
 }
@@ -103,10 +105,10 @@ async function signAgain(paths: ClusterPaths, isChosen: (known: KnownCertificate
 async function requestNodeCertificates(paths: ClusterPaths, { nodeName }: Host, plan: Plan): Promise<void> {
   await using client = openHostClient(paths);
   const wanted = [
-    [kubeletClientCertificate, kubeletIdentity(nodeName)],
-    [kubeProxyCertificate, kubeProxyIdentity],
-  ] as const;
-  for (const [known, identity] of wanted) {
+    { known: kubeletClientCertificate, identity: kubeletIdentity(nodeName) },
+    { known: kubeProxyCertificate, identity: kubeProxyIdentity },
+  ];
+  for (const { known, identity } of wanted) {
     const pair = await requestClientCertificate(client, identity);
     if (findSigner(pair.cert, newAuthorityOf(plan)) === undefined)
       throw new CliError('the controller-manager does not sign with the new authority; check its settings');

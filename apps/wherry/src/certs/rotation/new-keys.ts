@@ -50,6 +50,7 @@ export function exchangeKeyPath({ state }: ClusterPaths): string {
   return join(state, 'rotation', 'exchange.key');
 }
 
+/** Encrypts keys for the owner of an exchange key. The result is `RECIPIENT.SENDER.DATA`: two public keys, and base64. */
 export function sealKeys(files: KeyFiles, recipient: string): string {
   const { privateKey, publicKey } = generateKeyPairSync('x25519');
   const data = encryptCertificateFile(sharedKey(privateKey, recipient), Buffer.from(JSON.stringify(files)));

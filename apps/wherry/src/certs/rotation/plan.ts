@@ -44,19 +44,20 @@ export function idOf(plan: Plan): string {
 /** Returns the plan of the cluster, unless there is none that the authorities in `caPem` vouch for. */
 export async function readPlan(client: RestClient, caPem: string, signal?: AbortSignal): Promise<Plan | undefined> {
   const { data = {} } = (await findConfigMap(client, signal)) ?? {};
-  const [text, signature = ''] = [data[planKey], data[signatureKey]];
+  const text = data[planKey];
+  const signature = data[signatureKey] ?? '';
   if (text === undefined) return undefined;
   try {
     const plan = JSON.parse(text) as Plan;
-    return plan.version === 1 && isVouchedFor(plan, caPem) && isSignedBy(newAuthorityOf(plan), text, signature)
-      ? plan
-      : undefined;
+    if (plan.version !== 1 || !isVouchedFor(plan, caPem)) return undefined;
+    return isSignedBy(newAuthorityOf(plan), text, signature) ? plan : undefined;
   } catch {
     // Wherry has not written this text. The next rotation replaces it.
     return undefined;
   }
 }
 
+/** Whether a host that trusts `caPem` may follow a plan: it has the new authority, or one that has signed the new keys. */
 export function isVouchedFor(plan: Plan, caPem: string): boolean {
   return caPem === newAuthorityOf(plan) || isSignedBy(caPem, JSON.stringify(plan.publicFiles), plan.handover);
 }

@@ -24,11 +24,12 @@ export async function findNewAdminGroup(
   return group === undefined || group === readAdminGroup(paths) ? undefined : group;
 }
 
-/** Replaces the certificate in admin.kubeconfig if the cluster has taken it back. Returns whether it did. */
+/** Replaces the certificate in admin.kubeconfig if the cluster has revoked it. Returns whether it did. */
 export async function updateAdminKubeconfig(paths: ClusterPaths, client: RestClient): Promise<boolean> {
   const group = await findNewAdminGroup(paths, client);
   if (group === undefined) return false;
   // The regular check must not load the X.509 library.
-  await (await import('../issue-again.ts')).issueAdmin(paths, group);
+  const { issueAdmin } = await import('../issue-again.ts');
+  await issueAdmin(paths, group);
   return true;
 }

@@ -60,7 +60,7 @@ export async function deleteUserRecord(client: RestClient, name: string): Promis
   await client.resource(clusterRoleBindings).delete(userPrefix + name);
 }
 
-/** Ends all certificates of a user, who stays. */
+/** Revokes all certificates of a user, and keeps the role. */
 export async function replaceGroup(client: RestClient, name: string): Promise<void> {
   const { subjects } = grant('', newGroupOf(name));
   await client.resource(clusterRoleBindings).patch(userPrefix + name, { subjects }, { type: 'merge' });

@@ -1,4 +1,4 @@
-import type { Lease, Node } from '@wherry/api';
+import { type Lease, type Node, readyCondition } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 import { versionAnnotation } from '../../daemons/managers/versions.ts';
@@ -64,7 +64,7 @@ export async function checkNodes(client: RestClient, now: Date): Promise<NodeHea
 const roleLabelPrefix = 'node-role.kubernetes.io/';
 
 export function nodeHealth({ metadata, spec, status }: Node, renewedAt: string | undefined, now: Date): NodeHealth {
-  const condition = status?.conditions?.find(({ type }) => type === 'Ready');
+  const condition = readyCondition({ status });
   const ready = condition?.status === 'True';
   return {
     name: metadata.name ?? '',

@@ -1,4 +1,4 @@
-import type { Node } from '@wherry/api';
+import { isNodeReady, type Node } from '@wherry/api';
 import { shellWord } from '@wherry/basics';
 import { RestClient } from '@wherry/client';
 import { checkCertificates } from '../../certs/check-certificates.ts';
@@ -14,7 +14,6 @@ import { wherryCommandLine } from '../../host/processes/processes.ts';
 import { checkFiles } from '../files/repair-files.ts';
 import { checkRanges, gatherRoutes } from '../host/check-ranges.ts';
 import { findLostImages } from '../lost-parts.ts';
-import { isNodeReady } from '../node-state.ts';
 import { checkApiAddress } from './check-apiservers.ts';
 import { checkClusterDns, checkOtherNodes, checkOtherPods, internalIpOf } from './check-network.ts';
 
@@ -36,9 +35,10 @@ export async function checkMembership(paths: ClusterPaths, host: Host, now: Date
     orUnchecked('images', () => checkImages(paths, host)),
     orUnchecked('network', () => checkAmongNodes(paths, host)),
   ]);
+  if (host.movedFrom === undefined) return groups.flat();
   const problem = `the move from ${host.movedFrom} to ${host.nodeIp} is not complete`;
   const move = { check: 'address', ok: false, fatal: true, problem, remedy: 'run "wherry move"' };
-  return [...(host.movedFrom === undefined ? [] : [move]), ...groups.flat()];
+  return [move, ...groups.flat()];
 }
 
 async function checkImages(paths: ClusterPaths, host: Host): Promise<Finding[]> {
@@ -96,10 +96,11 @@ function compare(own: Node, other: Node): Finding[] {
     const remedy = 'give one of the hosts another address, and run "wherry move" there';
     return [{ check, ok: false, fatal: true, problem: `node ${name} also has the address ${address}`, remedy }];
   }
-  const a = own.status?.nodeInfo;
-  const b = other.status?.nodeInfo;
+  const ownInfo = own.status?.nodeInfo;
+  const otherInfo = other.status?.nodeInfo;
   // Nodes in containers share their machine and its kernel.
-  if (!a?.machineID || a.machineID !== b?.machineID || a.bootID === b.bootID) return [];
+  if (!ownInfo?.machineID || ownInfo.machineID !== otherInfo?.machineID || ownInfo.bootID === otherInfo.bootID)
+    return [];
   const problem = `node ${name} has the same /etc/machine-id, so both hosts may get the same addresses`;
   const remedy = 'on one of them, run "rm /etc/machine-id && systemd-machine-id-setup", and reboot';
   return [{ check, ok: false, fatal: false, problem, remedy }];

@@ -1,7 +1,7 @@
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import type { Endpoints, EndpointSlice, NetworkPolicy, Node } from '@wherry/api';
+import { type Endpoints, type EndpointSlice, isNodeReady, type NetworkPolicy, type Node } from '@wherry/api';
 import { isWireguardMember, wireguard } from '@wherry/api/wireguard';
 import { addressAt, cidrContains, familyOf, formatIp, joinHostPort, parseCidr, parseIp } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
@@ -14,7 +14,6 @@ import { versionAnnotation } from '../../daemons/managers/versions.ts';
 import { asWarning, type Finding } from '../../host/finding.ts';
 import { knownApiservers } from '../../host/kubeconfigs/known-apiservers.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { isNodeReady } from '../node-state.ts';
 import { findPathMtu, readMtu } from './path-mtu.ts';
 
 const timeoutMs = 4_000;

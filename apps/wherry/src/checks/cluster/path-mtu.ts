@@ -29,11 +29,17 @@ export async function readMtu(address: string): Promise<number | undefined> {
  * @param isTunnel whether the hosts' own packets have the MTU of pods, so that the way back can be tried too
  */
 export async function findPathMtu(path: PodPath, mtu: number, isTunnel: boolean): Promise<number | undefined> {
-  const tryFullSize = () => Promise.all([sendPacket(path, mtu), !isTunnel || receiveLargePacket(path)]);
-  if (!(await tryFullSize()).includes(false)) return mtu;
+  const tryFullSize = async () => {
+    const wayOut = sendPacket(path, mtu);
+    const wayBack = isTunnel ? receiveLargePacket(path) : Promise.resolve(true);
+    const [isSent, isReceived] = await Promise.all([wayOut, wayBack]);
+    return { isSent, isReceived };
+  };
+  const first = await tryFullSize();
+  if (first.isSent && first.isReceived) return mtu;
   const sizes = smallerMtus.filter((size) => size < mtu);
   // The full size is tried again beside the others, because the kubelet may only have been busy.
-  const [[isSent, isReceived], ...passed] = await Promise.all([
+  const [{ isSent, isReceived }, ...passed] = await Promise.all([
     tryFullSize(),
     ...sizes.map((size) => sendPacket(path, size)),
   ]);

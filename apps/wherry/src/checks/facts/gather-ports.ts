@@ -60,7 +60,7 @@ function describeProcess(pid: number, paths: ClusterPaths): { name: string; ours
   const [program = '', main] = commandLineOf(pid) ?? [];
   const log = stdoutPathOf(pid) ?? '';
   const unit = /\/(wherry-[^/]*)\.service$/m.exec(readFileIfExists(`/proc/${pid}/cgroup`) ?? '')?.[1];
-  const ours = log.startsWith(`${paths.log}/`) || unit !== undefined;
-  const name = unit ?? (ours ? basename(log, '.log') : basename(program) === 'node' ? `node ${main ?? ''}` : program);
-  return { name, ours };
+  if (unit !== undefined) return { name: unit, ours: true };
+  if (log.startsWith(`${paths.log}/`)) return { name: basename(log, '.log'), ours: true };
+  return { name: basename(program) === 'node' ? `node ${main ?? ''}` : program, ours: false };
 }

@@ -26,10 +26,13 @@ export function findDamagedCredentials(paths: ClusterPaths, host: Host): Damage[
   const unfinished = findUnfinishedKeyFiles(paths);
   if (unfinished !== undefined) return [unfinished];
   const trust = findDamagedTrust(paths, host);
-  if (host.role === 'worker') return trust.some(({ remedy }) => remedy) ? trust : [...trust, ...ofWorker(paths, host)];
+  if (host.role === 'worker') {
+    const needsOwner = trust.some(({ remedy }) => remedy);
+    return needsOwner ? trust : [...trust, ...findDamageOnWorker(paths, host)];
+  }
   const lost = findLostKeys(paths.pki).filter(({ path }) => !trust.some(({ files }) => files.includes(path)));
   const keys = { ...summarize(lost), problem: describeLostKeys(lost), remedy: copyRemedy(paths, lost) };
-  const issued = [...ofPairs(paths, host), ...ofPublicKey(paths), ...ofClients(paths, host)];
+  const issued = [...findDamagedPairs(paths, host), ...findDamagedPublicKey(paths), ...findDamagedClients(paths, host)];
   if (lost.length === 0) return [...trust, ...issued];
   // The other files are rebuilt as soon as the keys are back.
   return [...trust, { ...keys, files: [...keys.files, ...issued.flatMap(({ files }) => files)] }];
@@ -50,8 +53,8 @@ function findDamagedTrust(paths: ClusterPaths, host: Host): Damage[] {
   return isWorker ? [{ files: [path], problem, remedy: 'copy the file from a control plane' }] : [];
 }
 
-function ofPairs(paths: ClusterPaths, host: Host): Damage[] {
-  // Other hosts get the certificates of their node from the cluster.
+function findDamagedPairs(paths: ClusterPaths, host: Host): Damage[] {
+  // Hosts of `init` and `join` get the certificates of their node from the cluster.
   const own = knownCertificates.filter(
     ({ usedBy = '' }) => !setupOf(host).usesBootstrapToken || !/^kube(let|-proxy)$/.test(usedBy),
   );
@@ -75,23 +78,23 @@ function isForeign(certPath: string, authorityPath: string): boolean {
   return findSigner(readFileSync(certPath, 'utf8'), readFileSync(authorityPath, 'utf8')) === undefined;
 }
 
-function ofPublicKey({ pki }: ClusterPaths): Damage[] {
+function findDamagedPublicKey({ pki }: ClusterPaths): Damage[] {
   const path = join(pki, 'sa.pub');
   const problem = pemContentProblem(path, createPublicKey);
   const rebuild = async (): Promise<void> => (await import('@wherry/pki')).ensureServiceAccountPublicKey(pki);
   return problem === undefined ? [] : [{ files: [path], problem, rebuild }];
 }
 
-function ofClients(paths: ClusterPaths, host: Host): Damage[] {
+function findDamagedClients(paths: ClusterPaths, host: Host): Damage[] {
   const node = setupOf(host).usesBootstrapToken && hasStateFolder(paths) ? nodeCertificateProblems(paths) : [];
   const rebuild = async (now: Date): Promise<void> => (await issuer()).issueNodeCertificate(paths, host, now);
-  const kubeconfigs = kubeconfigNames(paths, host).flatMap((name) => ofKubeconfig(paths, host, name));
+  const kubeconfigs = kubeconfigNames(paths, host).flatMap((name) => findDamagedKubeconfig(paths, host, name));
   return node.length === 0 ? kubeconfigs : [{ ...summarize(node), rebuild }, ...kubeconfigs];
 }
 
 /** A worker has no key of an authority. It needs the certificate of its node, and one kubeconfig with the servers. */
-function ofWorker(paths: ClusterPaths, host: Host): Damage[] {
-  const kubeconfigs = kubeconfigNames(paths, host).flatMap((name) => ofKubeconfig(paths, host, name));
+function findDamageOnWorker(paths: ClusterPaths, host: Host): Damage[] {
+  const kubeconfigs = kubeconfigNames(paths, host).flatMap((name) => findDamagedKubeconfig(paths, host, name));
   const node = nodeCertificateProblems(paths);
   const stored = node.flatMap(fromStoredCertificate);
   if (stored.length === node.length && intactKubeconfigs(paths, host).length > 0) return [...stored, ...kubeconfigs];
@@ -111,7 +114,7 @@ function fromStoredCertificate({ path, problem }: FileProblem): Damage[] {
   return [{ files: [path], problem, rebuild: () => writeRecordText(path, readFileSync(newest, 'utf8'), 0o600) }];
 }
 
-function ofKubeconfig(paths: ClusterPaths, host: Host, name: IdentityName): Damage[] {
+function findDamagedKubeconfig(paths: ClusterPaths, host: Host, name: IdentityName): Damage[] {
   const found = readHostKubeconfig(paths, name);
   const rebuild = async (now: Date): Promise<void> => (await issuer()).issueKubeconfig(paths, host, name, now);
   return 'problem' in found ? [{ ...summarize([found]), rebuild }] : [];

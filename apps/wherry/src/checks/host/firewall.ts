@@ -41,8 +41,7 @@ export type Ranges = Pick<Firewall, 'podRange' | 'hostRange'>;
  */
 export function evaluateFirewall(firewall: Firewall, role: 'control-plane' | 'worker'): Finding {
   const { program, allowed, podRange, hostRange, isAlone, podPolicy = 'complete', denials = [] } = firewall;
-  const ofNode = portsOfNode(firewall);
-  const ports = isAlone === true ? [] : role === 'worker' ? ofNode : [...controlPlanePorts, ...ofNode];
+  const ports = portsToOpen(firewall, role);
   const covers = (entries: readonly string[], need: string): boolean =>
     entries.some((entry) =>
       need === podRange ? containsRange(entry, podRange) : containsRange(entry, hostRange) || containsPort(entry, need),
@@ -80,6 +79,12 @@ export function podPolicyOf({ podRange, hostRange }: Ranges): { name: string; ru
   const family = `ipv${familyOf(podRange)}`;
   const rule = `rule family="${family}" source address="${hostRange}" destination address="${podRange}" accept`;
   return { name: `wherry-pods-${family}`, rule };
+}
+
+function portsToOpen(firewall: Firewall, role: 'control-plane' | 'worker'): string[] {
+  if (firewall.isAlone === true) return [];
+  const nodePorts = portsOfNode(firewall);
+  return role === 'worker' ? nodePorts : [...controlPlanePorts, ...nodePorts];
 }
 
 function portsOfNode({ backend = 'vxlan' }: Firewall): string[] {
@@ -147,11 +152,13 @@ function mayBeHost(source: string, hostRange = ''): boolean {
 export function parseUfwStatus(status: string, family: Family = 4, hostRange?: string): string[] {
   const everywhere = family === 4 ? '0.0.0.0/0' : '::/0';
   const rules = [...status.matchAll(/^(\S+)( \(v6\))? +ALLOW(?: IN)? +(?!OUT |FWD )(\S+)/gm)];
-  const allowed = rules
-    .filter(([, , mark, from = '']) => (mark === undefined ? familyOf(from) : 6) === family)
-    .filter(([, to, , from = '']) => to === 'Anywhere' || mayBeHost(from, hostRange))
+  const allowed = rules.flatMap(([, to = '', ipv6Mark, from = '']) => {
+    const ruleFamily = ipv6Mark === undefined ? familyOf(from) : 6;
+    if (ruleFamily !== family) return [];
     // A rule for one port does not make its source trusted.
-    .map(([, to = '', , from = '']) => (to !== 'Anywhere' ? to : from === 'Anywhere' ? everywhere : from));
+    if (to !== 'Anywhere') return mayBeHost(from, hostRange) ? [to] : [];
+    return from === 'Anywhere' ? [everywhere] : [from];
+  });
   return /^Default: allow \(incoming\)/m.test(status) ? [everywhere, ...allowed] : allowed;
 }
 

@@ -83,13 +83,15 @@ function backupsText(backups: ClusterStatus['backups'], ageText: (date: Date | u
 }
 
 function findingRow({ check, ok, fatal, found, problem, remedy }: Finding): string[] {
-  return ok ? [check, 'ok', found ?? ''] : [check, fatal ? 'FAIL' : 'warn', `${problem}; ${remedy}`];
+  if (ok) return [check, 'ok', found ?? ''];
+  return [check, fatal ? 'FAIL' : 'warn', `${problem}; ${remedy}`];
 }
 
 /** Returns the role of a member. Only the member itself reports whether it is the leader. */
 function roleOf({ leader, learner }: MemberHealth): string {
   if (learner) return 'learner';
-  return leader === undefined ? '' : leader ? 'leader' : 'follower';
+  if (leader === undefined) return '';
+  return leader ? 'leader' : 'follower';
 }
 
 function table<T>(

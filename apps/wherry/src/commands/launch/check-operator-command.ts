@@ -105,6 +105,6 @@ function optionsOf({ args, argsBeforeDash, flags: given, io }: Invocation<typeof
     webhookPort: given['webhook-port'],
     plans: given.plan,
     parallel: given.parallel || undefined,
-    cluster: { nodes, realistic, controllers: given.controllers.length === 0 || { names: given.controllers } },
+    cluster: { nodes, realistic, controllers: given.controllers.length === 0 ? true : { names: given.controllers } },
   };
 }

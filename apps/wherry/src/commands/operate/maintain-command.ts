@@ -56,9 +56,12 @@ export async function recordDemoImage(paths: ClusterPaths): Promise<void> {
 
 async function doClusterWork(paths: ClusterPaths, out: (text: string) => void): Promise<void> {
   const work = await findClusterWork(paths);
-  if (work === 'keys') await (await import('../../life-cycle/rotation/follow-plan.ts')).keepFollowingPlan(paths, out);
+  if (work === 'keys') {
+    const { keepFollowingPlan } = await import('../../life-cycle/rotation/follow-plan.ts');
+    await keepFollowingPlan(paths, out);
+  }
   if (work !== 'admin') return;
   using _lock = await lockHost(paths);
-  if (await withHostClient(paths, (client) => updateAdminKubeconfig(paths, client)))
-    out('admin.kubeconfig issued again\n');
+  const isReplaced = await withHostClient(paths, (client) => updateAdminKubeconfig(paths, client));
+  if (isReplaced) out('admin.kubeconfig issued again\n');
 }

@@ -51,7 +51,7 @@ planes needs this command, and a majority of the others. Move them one at a time
 /** @returns a message for the user */
 async function move(paths: ClusterPaths, host: Host, given: readonly string[]): Promise<string> {
   failOnProblems(givenAddressProblems(given));
-  // Only a flag moves a host away from an address whose link is late.
+  // After a boot, the address can be assigned before its network link is up. Without --node-ip, the host waits for it.
   const keepsAddress = given.length === 0 && (await readAddressState(host.nodeIp)).isAssigned;
   await waitForAddresses([], keepsAddress ? [host.nodeIp] : given);
   const preferred = listAddresses(host).filter(hasAddress);

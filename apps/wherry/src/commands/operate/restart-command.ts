@@ -37,7 +37,10 @@ address.`,
     using _lock = await lockHost(paths);
     await repairBeforeStart(paths, args);
     const chosen = await selectServices(services, args);
-    if (args.length === 0 && (await withPlainErrors(() => prepareRestart(paths, out))) === 'restarted') return;
+    if (args.length === 0) {
+      const outcome = await withPlainErrors(() => prepareRestart(paths, out));
+      if (outcome === 'restarted') return;
+    }
     await checkRestart(paths, services, chosen);
     await services.replaceSupervisor();
     await withPlainErrors(() => restartInOrder(paths, services, chosen, { timeoutMs: flags.timeout, out }));
@@ -51,25 +54,33 @@ async function restartInOrder(
   { timeoutMs, out }: { timeoutMs: number; out: (text: string) => void },
 ): Promise<void> {
   for (const [index, daemon] of daemons.entries()) {
-    const { name, health, command } = daemon;
-    // The service of an older version lacks a flag.
-    const apiserver = name === 'apiserver' && withRequiredStore({ name, health, args: command.slice(2) });
-    if (apiserver && !apiserver.args.every((arg) => command.includes(arg))) await services.ensure(apiserver);
-    else if (!(await services.restart(name)))
-      throw new CliError(`${name} is not set up; run "${commandFor(paths, 'up')}"`);
+    const stoppedLater = daemons.slice(index + 1).filter(({ state }) => state === 'stopped');
+    await restartDaemon(paths, services, daemon);
     try {
       // The apiservers of `wherry up` need each other for a majority.
-      const isEarly = daemons
-        .slice(index + 1)
-        .some((next) => next.name.startsWith('apiserver') && next.state === 'stopped');
-      if (!isEarly) await waitUntilHealthy(services, daemon, { timeoutMs, maxRestarts: Infinity });
+      const needsOthers = stoppedLater.some(({ name }) => name.startsWith('apiserver'));
+      if (!needsOthers) await waitUntilHealthy(services, daemon, { timeoutMs, maxRestarts: Infinity });
     } catch (error) {
       // Stopped daemons are started in any case, so that they work as soon as the cluster does.
-      for (const next of daemons.slice(index + 1)) if (next.state === 'stopped') await services.restart(next.name);
+      for (const { name } of stoppedLater) await services.restart(name);
       throw new CliError(
         `${(error as Error).message}\nRun "${commandFor(paths, 'status')}" to see what the cluster lacks.`,
       );
     }
-    out(`${name} restarted\n`);
+    out(`${daemon.name} restarted\n`);
   }
+}
+
+async function restartDaemon(paths: ClusterPaths, services: DaemonManager, daemon: DaemonState): Promise<void> {
+  const { name, health, command } = daemon;
+  if (name === 'apiserver') {
+    // The service of an older version lacks a flag.
+    const apiserver = withRequiredStore({ name, health, args: command.slice(2) });
+    if (apiserver.args.some((arg) => !command.includes(arg))) {
+      await services.ensure(apiserver);
+      return;
+    }
+  }
+  const isSetUp = await services.restart(name);
+  if (!isSetUp) throw new CliError(`${name} is not set up; run "${commandFor(paths, 'up')}"`);
 }

@@ -26,7 +26,7 @@ import type { Host } from '../../config/host.ts';
 import type { Settings } from '../../config/settings.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
-import { applySettings, hasOutdatedDaemons } from '../../life-cycle/settings/apply-settings.ts';
+import { applySettings, hasOutdatedSettings } from '../../life-cycle/settings/apply-settings.ts';
 import { openSettingsTarget } from '../../life-cycle/settings/host-target.ts';
 
 const flags = { home: string('Directory of the cluster, if "up", "init" or "join" was run with --home') };
@@ -172,7 +172,7 @@ New hosts get the settings when they join.`,
       const target = openSettingsTarget(clusterPaths(home || undefined));
       const settings = await target.read();
       out(formatSettings(settings));
-      if (hasOutdatedDaemons(target, settings))
+      if (hasOutdatedSettings(target, settings))
         err('This host runs with other settings. Run "wherry settings apply" to apply these.');
     });
   },

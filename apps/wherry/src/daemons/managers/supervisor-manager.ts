@@ -39,35 +39,21 @@ export function supervisorManager(
     supervisor: supervisorCommandLine(paths, '--exit-when-empty'),
   },
 ): DaemonManager {
-  const find = (service: ServiceFile): ServiceProcess | undefined =>
-    findSupervisedDaemon(paths, service.name, [
-      service.command,
-      runningSupervisor(paths)?.services[service.name]?.command,
-    ]);
   const change = async (service: ServiceFile): Promise<void> => {
     writeServiceFile(paths, service);
     await waitForSupervisor(paths, programs.supervisor, service);
-  };
-  const stop = async (service: ServiceFile): Promise<boolean> => {
-    const found = find(service);
-    writeServiceFile(paths, { ...service, wanted: false });
-    if (wakeSupervisor(paths)) await waitUntil(`${service.name} stops`, () => find(service) === undefined);
-    else {
-      if (found !== undefined) await stopProcess(found);
-      removePidFile(paths, service.name);
-    }
-    return found !== undefined;
   };
   return {
     kind: 'supervisor',
     ensure: async (component) => {
       const command = programs.of(component);
       const before = readServiceFile(paths, component.name);
-      const found = before && find(before);
+      const found = before && findProcess(paths, before);
       const same = found !== undefined && before?.wanted === true && isDeepStrictEqual(before.command, command);
       const generation = same ? before.generation : newGeneration(before);
       await change({ ...serviceFileFor(component, before), command, generation });
-      return same && isDeepStrictEqual(found.command, command) ? alreadyRunning : found ? 'restarted' : 'started';
+      if (found === undefined) return 'started';
+      return same && isDeepStrictEqual(found.command, command) ? alreadyRunning : 'restarted';
     },
     restart: async (name) => {
       const service = readServiceFile(paths, name);
@@ -91,12 +77,12 @@ export function supervisorManager(
     endMaintenance: () => Promise.resolve(),
     stop: async (name) => {
       const service = readServiceFile(paths, name);
-      return service !== undefined && (await stop(service));
+      return service !== undefined && (await stopService(paths, service));
     },
     remove: async (name) => {
       const service = readServiceFile(paths, name);
       if (!service) return;
-      await stop(service);
+      await stopService(paths, service);
       removeServiceFile(paths, name);
       wakeSupervisor(paths);
       if (readServiceFiles(paths).length > 0) return;
@@ -105,11 +91,30 @@ export function supervisorManager(
     list: async (names) => {
       const state = runningSupervisor(paths);
       return readServiceFiles(paths, names).map((service) =>
-        serviceState(service, find(service), state?.services[service.name]),
+        serviceState(service, findProcess(paths, service), state?.services[service.name]),
       );
     },
     logTail: async (name, lines) => readLogTail(paths, name, lines),
   };
+}
+
+/** A daemon may still run with the command line that its service had before a change. */
+function findProcess(paths: ClusterPaths, { name, command }: ServiceFile): ServiceProcess | undefined {
+  return findSupervisedDaemon(paths, name, [command, runningSupervisor(paths)?.services[name]?.command]);
+}
+
+/** @returns whether the daemon was running */
+async function stopService(paths: ClusterPaths, service: ServiceFile): Promise<boolean> {
+  const found = findProcess(paths, service);
+  writeServiceFile(paths, { ...service, wanted: false });
+  const isSupervised = wakeSupervisor(paths);
+  if (isSupervised) {
+    await waitUntil(`${service.name} stops`, () => findProcess(paths, service) === undefined);
+  } else {
+    if (found !== undefined) await stopProcess(found);
+    removePidFile(paths, service.name);
+  }
+  return found !== undefined;
 }
 
 /** Waits until the supervisor has applied a change, or has scheduled it. It starts a supervisor if none is running. */
@@ -160,12 +165,13 @@ export function serviceState(
   found: ServiceProcess | undefined,
   memory: ServiceHistory | undefined,
 ): DaemonState {
+  const stateWithoutProcess = memory?.retryAt === undefined ? 'stopped' : 'waiting';
   return {
     name,
     command,
     health,
     restarts: memory?.restarts ?? 0,
-    state: found ? 'running' : memory?.retryAt === undefined ? 'stopped' : 'waiting',
+    state: found ? 'running' : stateWithoutProcess,
     pid: found?.pid,
     startedAt: found && new Date(found.startedAt),
   };

@@ -213,12 +213,13 @@ export function unitText(paths: ClusterPaths, service: ServiceFile): string {
 function serviceState({ name, command, health }: ServiceFile, unit: Record<string, string>): DaemonState {
   const pid = Number(unit['MainPID'] ?? 0);
   const startedAt = pid > 0 ? startTimeOf(pid) : undefined;
+  const stateWithoutProcess = unit['SubState'] === 'auto-restart' ? 'waiting' : 'stopped';
   return {
     name,
     command,
     health,
     restarts: Number(unit['NRestarts'] ?? 0),
-    state: pid > 0 ? 'running' : unit['SubState'] === 'auto-restart' ? 'waiting' : 'stopped',
+    state: pid > 0 ? 'running' : stateWithoutProcess,
     ...(pid > 0 ? { pid } : {}),
     ...(startedAt === undefined ? {} : { startedAt: new Date(startedAt) }),
   };

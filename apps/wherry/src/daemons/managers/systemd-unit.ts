@@ -36,7 +36,7 @@ export function renderUnit(template: string, facts: UnitFacts): string {
     ENVIRONMENT: Object.entries(facts.environment)
       .map(([name, value]) => `Environment=${quote(`${name}=${value}`)}`)
       .join('\n'),
-    PROTECT_HOME: folders.some((path) => homeFolders.test(path)) ? 'no' : usesHome ? 'read-only' : 'yes',
+    PROTECT_HOME: homeProtection(folders, usesHome),
     PRIVATE_TMP: usesTemporary ? 'no' : 'yes',
     PORT_CAPABILITY: hasPrivilegedPort ? 'CAP_NET_BIND_SERVICE' : '',
     READ_CAPABILITY: usesHome || usesTemporary ? 'CAP_DAC_READ_SEARCH' : '',
@@ -46,6 +46,11 @@ export function renderUnit(template: string, facts: UnitFacts): string {
     if (value === undefined) throw new Error(`unknown placeholder @${name}@`);
     return value;
   });
+}
+
+function homeProtection(ownFolders: readonly string[], usesHome: boolean): string {
+  if (ownFolders.some((path) => homeFolders.test(path))) return 'no';
+  return usesHome ? 'read-only' : 'yes';
 }
 
 function commandLine(args: readonly string[]): string {

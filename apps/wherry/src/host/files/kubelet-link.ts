@@ -41,7 +41,8 @@ export function checkKubeletLink(paths: LinkPaths, isExpected: boolean): Finding
   );
   const isFree = target === undefined && entries?.length === 0;
   if (isFree && !isExpected) return { ...finding, ok: true, found: `${kubeletLink} is free` };
-  const state = isFree ? 'is not a link to this cluster' : target === undefined ? 'is in use' : `leads to ${target}`;
+  const otherUse = target === undefined ? 'is in use' : `leads to ${target}`;
+  const state = isFree ? 'is not a link to this cluster' : otherUse;
   return {
     ...finding,
     ok: false,

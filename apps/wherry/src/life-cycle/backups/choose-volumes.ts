@@ -13,7 +13,7 @@ import type { ClusterPaths } from '../../host/paths.ts';
 export function chooseVolumes(paths: ClusterPaths, folder: string, claim?: string): VolumeRecord[] {
   const problem = missingDataProblem(paths);
   if (problem !== undefined) throw new CliError(problem);
-  const volumes = ofClaim(listLocalVolumes(paths), claim, 'this host');
+  const volumes = selectByClaim(listLocalVolumes(paths), claim, 'this host');
   for (const volume of volumes) {
     if (existsSync(volume.path) && `${realPathOf(folder)}/`.startsWith(`${realPathOf(volume.path)}/`))
       throw new CliError(`${folder} is inside ${describeVolume(volume)}, so the backup would contain itself`);
@@ -22,7 +22,7 @@ export function chooseVolumes(paths: ClusterPaths, folder: string, claim?: strin
 }
 
 /** Returns the newest volume of a claim, or all volumes if no claim is given. */
-export function ofClaim(volumes: VolumeRecord[], claim: string | undefined, owner: string): VolumeRecord[] {
+export function selectByClaim(volumes: VolumeRecord[], claim: string | undefined, owner: string): VolumeRecord[] {
   if (claim === undefined) return volumes;
   const volume = volumes.findLast((one) => one.claim === claim);
   if (volume !== undefined) return [volume];

@@ -36,9 +36,10 @@ export async function omittingFailedVolumes<T>(
       volumes = volumes.filter((volume) => !causes.includes(volume));
       if (!wanted.hasStore && volumes.length === 0) throw error;
       const problem = `was not saved: ${(error as Error).message}`;
-      omitted.push(
-        ...causes.flatMap((one) => (existsSync(one.path) ? { ...one, problem } : (findMissing(paths, one) ?? []))),
-      );
+      for (const volume of causes) {
+        const omission = existsSync(volume.path) ? { ...volume, problem } : findMissing(paths, volume);
+        if (omission !== undefined) omitted.push(omission);
+      }
     }
   }
 }

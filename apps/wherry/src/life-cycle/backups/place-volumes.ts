@@ -8,7 +8,7 @@ import { openHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { type BackupManifest, volumeEntry } from '../../store/backups/archive.ts';
-import { ofClaim } from './choose-volumes.ts';
+import { selectByClaim } from './choose-volumes.ts';
 
 const apiTimeoutMs = 20_000;
 
@@ -38,7 +38,7 @@ export async function placeVolumes(paths: ClusterPaths, manifest: BackupManifest
   const targets: Target[] = [];
   const elsewhere: string[] = [];
   const warnings: string[] = [];
-  for (const volume of ofClaim(manifest.volumes ?? [], claim, 'the backup')) {
+  for (const volume of selectByClaim(manifest.volumes ?? [], claim, 'the backup')) {
     const known = local.findLast((one) => one.path === volume.path || (one.claim !== '' && one.claim === volume.claim));
     let place: Place = { path: (known ?? volume).path };
     if (host !== undefined) {

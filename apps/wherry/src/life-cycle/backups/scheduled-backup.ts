@@ -126,7 +126,10 @@ async function findLastCopies({ directory, member }: BackupSchedule, volumes: Vo
     const manifest = await readManifest(join(directory, name)).catch(({ message }: Error) =>
       new Progress().warn(`the backup ${name} cannot be read: ${message}`),
     );
-    for (const { path } of manifest?.volumes ?? []) if (wanted.delete(path)) names.push(name);
+    for (const { path } of manifest?.volumes ?? []) {
+      if (wanted.has(path)) names.push(name);
+      wanted.delete(path);
+    }
   }
   return names;
 }

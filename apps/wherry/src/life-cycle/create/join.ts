@@ -1,11 +1,12 @@
 import { join as joinPath } from 'node:path';
+import { isNodeReady } from '@wherry/api';
 import { familyOf, parseIp } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import { readFileIfPresent, writePublicFile } from '@wherry/pki';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { addressesInRanges, failOnProblems } from '../../checks/host-checks.ts';
-import { findNode, isNodeReady } from '../../checks/node-state.ts';
+import { findNode } from '../../checks/node-state.ts';
 import { parseEndpoint, rangeConflicts } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { hostControlPlane, type Host } from '../../config/host.ts';

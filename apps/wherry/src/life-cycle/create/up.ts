@@ -77,7 +77,8 @@ export interface UpOptions {
 export async function up(options: UpOptions): Promise<void> {
   requireRootOnLinux('up');
   const paths = clusterPaths(options.home);
-  failOnProblems([multiHostConflict(readJoinedHost(paths)) ?? []].flat());
+  const conflict = multiHostConflict(readJoinedHost(paths));
+  if (conflict !== undefined) failOnProblems([conflict]);
   requireStore(paths);
   await repairBeforeUp(paths, options);
   const existingCount = countControlPlanes(paths);
@@ -181,7 +182,8 @@ async function runDemo(
 
 function nextSteps(kubeconfig: string, demo: boolean): string {
   const command = userFacingCommand();
-  const [up, down] = isBundle ? [`${command} up`, `${command} down`] : ['scripts/up', 'scripts/down'];
+  const up = isBundle ? `${command} up` : 'scripts/up';
+  const down = isBundle ? `${command} down` : 'scripts/down';
   const tries = [
     'kubectl get nodes,pods,services -A     # context "wherry" in ' + kubeconfig,
     `${`${command} get pods -A -w`.padEnd(38)} # Wherry's own CLI, with the commands and flags of kubectl`,

@@ -54,7 +54,7 @@ export async function followAddress(
   return true;
 }
 
-/** Distinguishes an address that is gone from one whose link is late, which is no reason to move. */
+/** Distinguishes an address that is gone from one whose network link is not up yet, which is no reason to move. */
 export async function isAddressGone(address: string, print: (text: string) => void): Promise<boolean> {
   let state = await readAddressState(address);
   if (!state.isAssigned) state = await waitForLink(address, { onWait: (delay) => print(`${delay}; waiting for it\n`) });
@@ -69,8 +69,11 @@ export async function isAddressGone(address: string, print: (text: string) => vo
 export async function findNewAddress(paths: ClusterPaths, host: Host): Promise<string | undefined> {
   const { role, cluster, nodeIp } = host;
   const usable = ownAddresses(familyOf(nodeIp)).filter(({ address }) => !isClusterAddress(cluster, address));
-  if (role === 'control-plane')
-    return usable[0]?.isDefault === true || usable.length === 1 ? usable[0]?.address : undefined;
+  if (role === 'control-plane') {
+    const [first] = usable;
+    const isUnambiguous = first?.isDefault === true || usable.length === 1;
+    return isUnambiguous ? first?.address : undefined;
+  }
   const { config } = loadKubeconfig({ path: kubeconfigPath(paths, 'kubelet') });
   const server = (await checkApiservers(config)).find(({ ready }) => ready)?.server;
   const sources = server === undefined ? [] : await addressesToward(hostOfUrl(new URL(server)));

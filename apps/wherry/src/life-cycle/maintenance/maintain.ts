@@ -37,14 +37,17 @@ export async function maintainHost(paths: ClusterPaths, print: Print, now: Date,
   const daemons = chooseDaemonManager(paths, host);
   const states = await daemons.list();
   const isRunning = states.every(({ state }) => state !== 'stopped');
+  // A failed step has the result false, and does not stop the others.
   const collect = (error: unknown): false => {
     failures.push(new CliError((error as Error).message));
     return false;
   };
   await restoreLostParts(paths, host, print).catch(collect);
-  if (isRunning && mustMove(host) && (await followAddress(paths, host, print, { isStarting: false }).catch(collect)))
-    return throwCollected(failures);
-  if (isRunning && hasLostSecondaryAddress(host) && (await isAddressGone(host.secondaryNodeIp!, print)))
+  if (isRunning && mustMove(host)) {
+    const hasMoved = await followAddress(paths, host, print, { isStarting: false }).catch(collect);
+    if (hasMoved) return throwCollected(failures);
+  }
+  if (isRunning && hasLostSecondaryAddress(host) && (await isAddressGone(host.secondaryNodeIp, print)))
     await followSecondaryAddress(paths, host).then(print, collect);
   const old = daemonsWithOldCertificates(paths, states, now);
   const stale = states.filter((one) => old.includes(one) || programs.some((program) => runsProgram(one, program)));
@@ -69,9 +72,10 @@ export async function maintainHost(paths: ClusterPaths, print: Print, now: Date,
 export async function prepareRestart(paths: ClusterPaths, print: Print): Promise<'restarted' | 'prepared'> {
   const host = findCompleteHost(paths);
   if (host === undefined) return 'prepared';
-  const warn = (error: unknown): void => void process.stderr.write(`  warn ${(error as Error).message}\n`);
-  (await renewDueCertificates(paths, host, print, new Date())).failures.forEach(warn);
-  const hasMoved = mustMove(host) && (await followAddress(paths, host, print, { isStarting: true }));
+  const { failures } = await renewDueCertificates(paths, host, print, new Date());
+  for (const failure of failures) process.stderr.write(`  warn ${(failure as Error).message}\n`);
+  if (!mustMove(host)) return 'prepared';
+  const hasMoved = await followAddress(paths, host, print, { isStarting: true });
   return hasMoved ? 'restarted' : 'prepared';
 }
 
@@ -82,11 +86,13 @@ async function renewDueCertificates(
   print: Print,
   now: Date,
 ): Promise<{ programs: string[]; failures: unknown[] }> {
-  const [programs, failures]: [string[], unknown[]] = [[], []];
+  const programs: string[] = [];
+  const failures: unknown[] = [];
   for (const found of certificatesToRenew(paths, host, now)) {
     const { name, usedBy } = found.known;
     try {
-      if ((await renewCertificate(paths, found, now)).outcome !== 'renewed') continue;
+      const { outcome } = await renewCertificate(paths, found, now);
+      if (outcome !== 'renewed') continue;
       print(`certificate ${name} renewed\n`);
       if (usedBy !== undefined) programs.push(usedBy);
     } catch (error) {

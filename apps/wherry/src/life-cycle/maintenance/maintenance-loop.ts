@@ -1,5 +1,6 @@
 import { runProgram, pause } from '@wherry/basics';
 import { hasLostParts, hasLostSecondaryAddress, mustMove } from '../../checks/lost-parts.ts';
+import type { Host } from '../../config/host.ts';
 import { isHostLocked } from '../../host/files/host-lock.ts';
 import { findCompleteHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
@@ -33,18 +34,14 @@ export async function keepHostMaintained(
       const host = findCompleteHost(paths);
       const now = new Date();
       if (host === undefined) doneAtMs = now.getTime();
-      const isDue =
-        host !== undefined &&
-        !isHostLocked(paths) &&
-        (Math.abs(now.getTime() - doneAtMs) >= intervalMs ||
-          mustMove(host) ||
-          hasLostSecondaryAddress(host) ||
-          ((attempts > 0 || round % roundsPerPartCheck === 0) && (await hasLostParts(paths, host))) ||
-          (await isBackupDue(paths, host, now)));
+      const sinceRunMs = Math.abs(now.getTime() - doneAtMs);
+      const checksParts = attempts > 0 || round % roundsPerPartCheck === 0;
+      const isDue = host !== undefined && (await isMaintenanceDue(paths, host, { now, sinceRunMs, checksParts }));
       attempts = isDue ? attempts + 1 : 0;
       if (isDue) {
         const output = await runProgram(program, args, { timeoutMs: runTimeoutMs, signal });
-        for (const line of output.split('\n')) if (line.trim() !== '') log(line);
+        const lines = output.split('\n').filter((line) => line.trim() !== '');
+        for (const line of lines) log(line);
         doneAtMs = now.getTime();
       }
     } catch (error) {
@@ -55,4 +52,15 @@ export async function keepHostMaintained(
     const pauseMs = Math.min(maxPauseMs, firstPauseMs * 2 ** Math.max(0, attempts - 1));
     await pause(pauseMs, signal);
   }
+}
+
+async function isMaintenanceDue(
+  paths: ClusterPaths,
+  host: Host,
+  { now, sinceRunMs, checksParts }: { now: Date; sinceRunMs: number; checksParts: boolean },
+): Promise<boolean> {
+  if (isHostLocked(paths)) return false;
+  if (sinceRunMs >= intervalMs || mustMove(host) || hasLostSecondaryAddress(host)) return true;
+  if (checksParts && (await hasLostParts(paths, host))) return true;
+  return await isBackupDue(paths, host, now);
 }

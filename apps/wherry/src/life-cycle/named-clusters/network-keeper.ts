@@ -30,8 +30,10 @@ export async function stopNetworkKeeper(name: string): Promise<void> {
 export async function keepNetwork(name: string, log: (line: string) => void): Promise<void> {
   const cluster = readCluster(name);
   if (cluster === undefined) throw unknownCluster(name);
-  if (cluster.registryPort !== undefined)
-    void (await import('./registry-relay.ts')).relayRegistry(name, cluster.registryPort, log);
+  if (cluster.registryPort !== undefined) {
+    const { relayRegistry } = await import('./registry-relay.ts');
+    void relayRegistry(name, cluster.registryPort, log);
+  }
   const hasLink = async (): Promise<boolean> => (await listLinks()).has(linkOf(name));
   let lastFailure = '';
   for (;;) {

@@ -28,23 +28,27 @@ export function registryPortProblems(port: number): string[] {
 export async function relayRegistry(name: string, port: number, log: Log): Promise<void> {
   /** By the process ID of the engine, which changes when its node gets a new network. */
   const servers = new Map<number, Server>();
-  for (let pauseMs = 0; ; await sleep(pauseMs)) {
-    pauseMs = intervalMs;
+  for (;;) {
+    let pauseMs = intervalMs;
     const fail = (error: unknown): void => {
       log(`the registry is not relayed to all nodes: ${(error as Error).message}`);
       pauseMs = 30 * intervalMs;
     };
     const engines = (await Promise.try(enginesOf, name).catch(fail)) ?? [...servers.keys()];
-    for (const [engine, server] of servers) if (!engines.includes(engine) && servers.delete(engine)) server.close();
+    for (const [engine, server] of servers) {
+      if (engines.includes(engine)) continue;
+      servers.delete(engine);
+      server.close();
+    }
     for (const engine of engines.filter((one) => !servers.has(one))) {
       const server = await listenBeside(engine, port).catch(fail);
       if (server === undefined) continue;
       server.maxConnections = maxConnections;
-      servers.set(
-        engine,
-        server.on('error', fail).on('connection', (socket) => relay(socket, engine, port, log)),
-      );
+      server.on('error', fail);
+      server.on('connection', (socket) => relay(socket, engine, port, log));
+      servers.set(engine, server);
     }
+    await sleep(pauseMs);
   }
 }
 
@@ -76,13 +80,12 @@ function relay(socket: Socket, engine: number, port: number, log: Log): void {
   });
 }
 
+/** Whether a process has the other end of a connection. /proc/net/tcp has addresses in hex, and inodes in column ten. */
 function isConnectionOf(pid: number, { remoteAddress, remotePort = 0, localPort = 0 }: Socket): boolean {
   const hex = (port: number): string => `0100007F:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   const rows = readFileIfExists(`/proc/${pid}/net/tcp`)?.split('\n');
-  const inode = rows
-    ?.find((row) => row.includes(` ${hex(remotePort)} ${hex(localPort)} `))
-    ?.trim()
-    .split(/ +/)[9];
+  const connection = rows?.find((row) => row.includes(` ${hex(remotePort)} ${hex(localPort)} `));
+  const inode = connection?.trim().split(/ +/)[9];
   const unlessGone = <T>(read: () => T) => unlessFailing(['ENOENT', 'ESRCH'], read);
   const isSocket = (fd: string): boolean =>
     unlessGone(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) === `socket:[${inode}]`;

@@ -65,7 +65,8 @@ export async function explainApiDown(cluster: NamedCluster, except?: NodeRecord)
   const status = plane && `"wherry node exec ${plane.name} -- wherry status" names the cause and the repair`;
   if (status !== undefined && (await hasQuorum(cluster))) return `the API does not work; ${status}`;
   const start = `"wherry up --name ${cluster.record.name}" starts all nodes`;
-  return `the API does not work until most control planes are running and connected; ${start}${status === undefined ? '' : `. If they are lost, ${status}`}`;
+  const message = `the API does not work until most control planes are running and connected; ${start}`;
+  return status === undefined ? message : `${message}. If they are lost, ${status}`;
 }
 
 async function isWorking({ record, fabric }: NamedCluster, { paths, number }: LocalNode): Promise<boolean> {

@@ -16,7 +16,10 @@ export async function addHosts(
     if (some.length === 0) return;
     const warnings: string[] = [];
     await progress.step(`${title} ${some.map(({ ssh }) => ssh).join(', ')}`, async () => {
-      await onEachHost(some, async (host) => warnings.push(...((await work(host)) ?? [])));
+      await onEachHost(some, async (host) => {
+        const found = await work(host);
+        if (found) warnings.push(...found);
+      });
     });
     for (const warning of warnings) progress.warn(warning);
   };
@@ -56,7 +59,8 @@ function setUp(host: PlannedHost, fields: object, cluster?: HostsFile['cluster']
     nodeRegistration: { ...nodeRegistration, name: nodeName },
     ...fields,
   };
-  const documents = [own, cluster ?? []].flat().map((document) => JSON.stringify(document));
+  const documents = [JSON.stringify(own)];
+  if (cluster !== undefined) documents.push(JSON.stringify(cluster));
   return changeHost(host, [action, '--config=/dev/stdin', ...setUpFlags(host)], documents.join('\n---\n'));
 }
 
@@ -64,6 +68,8 @@ async function createToken(
   first: PlannedHost,
 ): Promise<{ apiServerEndpoint: string; token: string; caCertHashes: string[] }> {
   const create = 'wherry token create --print-join-command --ttl=1h --description="For wherry hosts apply."';
-  const [, , apiServerEndpoint = '', , token = '', ...rest] = (await runOnHost(first, [create])).trim().split(' ');
+  // The output is `wherry join ENDPOINT --token TOKEN`, followed by flags with the hashes.
+  const joinCommand = await runOnHost(first, [create]);
+  const [, , apiServerEndpoint = '', , token = '', ...rest] = joinCommand.trim().split(' ');
   return { apiServerEndpoint, token, caCertHashes: rest.filter((word) => word.startsWith('sha256:')) };
 }

@@ -30,7 +30,10 @@ export interface HostState {
 /** During an upgrade, this file on the host contains the version from before. */
 export const upgradeMark = '$lib/upgrade-from';
 
-/** The state comes from files that all released versions have, so the host needs no Wherry. */
+/**
+ * The state comes from files that all released versions have, so the host needs no Wherry. Each value is printed as one
+ * line of base64, in the order in which `readHostState` reads them.
+ */
 const commands = [
   'line() { base64 -w0; echo; }',
   'first() { for file; do if test -s "$file"; then cat "$file"; break; fi; done; }',

@@ -104,7 +104,7 @@ function versionProblem({ record, hasServices, running, tarball }: PlannedHost):
 }
 
 function releaseOf(version: string): string {
-  return version.split('-')[0]!;
+  return version.replace(/-.*/s, '');
 }
 
 /** The settings in the file apply only to new hosts, so that the file never undoes `wherry settings`. */

@@ -1,13 +1,13 @@
+import { isNodeReady } from '@wherry/api';
 import { retry } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
-import { isNodeReady } from '../../checks/node-state.ts';
 import type { Progress } from '../../host/progress.ts';
 import { readHostState, readNodes, upgradeMark } from './host-state.ts';
 import type { Plan, PlannedHost } from './plan.ts';
 import { changeHost, runOnHost } from './ssh.ts';
 import { installTarball } from './tarball.ts';
 
-const readyPatience = { timeoutMs: 180_000, intervalMs: 1_000 };
+const readyLimits = { timeoutMs: 180_000, intervalMs: 1_000 };
 
 /** Takes a backup, and upgrades one host after another. The first failure ends the upgrade. */
 export async function upgradeHosts({ hosts, first }: Plan, progress: Progress): Promise<void> {
@@ -23,10 +23,10 @@ export async function upgradeHosts({ hosts, first }: Plan, progress: Progress): 
       if (host === outdated[0]) await progress.step(`backup on ${first.ssh}`, () => backUp(first));
       await progress.step(`upgrade ${host.ssh}`, async () => {
         warnings = await changeHost(host, ['upgrade']);
-        await retry(() => requireReadyNode(first, host), readyPatience);
+        await retry(() => requireReadyNode(first, host), readyLimits);
       });
     } catch (error) {
-      const outcome = await takeBack(host, progress).catch(
+      const outcome = await rollBack(host, progress).catch(
         ({ message }: Error) => `could not be taken back: ${message}`,
       );
       throw new CliError(`${(error as Error).message}\nThe upgrade has stopped at ${host.ssh}, which ${outcome}`);
@@ -45,11 +45,11 @@ async function backUp(controlPlane: PlannedHost): Promise<string> {
 
 async function requireReadyNode(controlPlane: PlannedHost, { nodeName }: PlannedHost): Promise<void> {
   const node = (await readNodes(controlPlane)).find(({ metadata }) => metadata.name === nodeName);
-  if (node === undefined || !isNodeReady(node)) throw new CliError(`the node ${nodeName} is not ready`);
+  if (!isNodeReady(node)) throw new CliError(`the node ${nodeName} is not ready`);
 }
 
 /** Returns the end of a sentence about the host. */
-async function takeBack(host: PlannedHost, progress: Progress): Promise<string> {
+async function rollBack(host: PlannedHost, progress: Progress): Promise<string> {
   const { previous, formats, tarball } = host;
   const { running, installed } = await readHostState(host);
   const hasChanged = running.some((version) => version !== previous);

@@ -37,7 +37,8 @@ export function stopDaemons(step: Step, paths: ClusterPaths): Promise<void> {
     // A daemon whose service file is lost still has its unit.
     for (const name of new Set([...names, ...daemonNames])) await services.remove(name);
     rmSync(upServiceFolder(paths), { recursive: true, force: true });
-    const stopped = [...reported, ...(await stopRunningDaemons(paths))];
+    const unmanaged = await stopRunningDaemons(paths);
+    const stopped = [...reported, ...unmanaged];
     // A kubelet that was killed leaves the setting with which it delays a shutdown.
     if (names.includes('kubelet') && services.kind === 'systemd') rmSync(logindSetting, { force: true });
     return stopped.length === 0 ? 'none running' : `stopped ${stopped.join(', ')}`;
@@ -87,7 +88,8 @@ export interface DownOptions {
 export async function down(options: DownOptions): Promise<void> {
   requireRootOnLinux('down');
   const paths = clusterPaths(options.home);
-  failOnProblems([multiHostConflict(readJoinedHost(paths)) ?? []].flat());
+  const conflict = multiHostConflict(readJoinedHost(paths));
+  if (conflict !== undefined) failOnProblems([conflict]);
   using _lock = await lockHost(paths);
   const progress = new Progress();
   const step = progress.step.bind(progress);

@@ -110,7 +110,8 @@ export async function startReplacedStore(
   const description = 'The bootstrap token for the kubelet of a restored control plane.';
   await startFirstControlPlane(paths, alone, { token, ttlMs: tokenTtlMs, description });
   const access = { pki: paths.pki, endpoints: [hostControlPlane(host).clientUrl] };
-  for (const nodeIp of former.flatMap(({ peerUrls }) => peerUrls.map((url) => hostOfUrl(new URL(url)))))
+  const formerAddresses = former.flatMap(({ peerUrls }) => peerUrls).map((url) => hostOfUrl(new URL(url)));
+  for (const nodeIp of formerAddresses)
     if (nodeIp !== host.nodeIp) await removeApiserverRecord(access, leavingMember({ ...host, nodeIp }));
   await using admin = hostAdminClient(paths);
   await new Progress().step('controllers', () => waitForSignature(admin, token));

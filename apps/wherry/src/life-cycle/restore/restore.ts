@@ -77,7 +77,8 @@ export async function restore(options: RestoreOptions): Promise<string> {
   if (manifest.setup === 'up') {
     await checkUpHost(plan.settings.cluster, true);
     options.onFailedVolumes(await restoreMissingVolumes(paths, file, volumes));
-    await unpackAndStart(singleHost(1, plan.settings, undefined, options.runtimeEndpoint ?? (await chooseUpRuntime())));
+    const runtime = options.runtimeEndpoint ?? (await chooseUpRuntime());
+    await unpackAndStart(singleHost(1, plan.settings, undefined, runtime));
     return done;
   }
   const others = await requireClusterDown(paths, file, plan);

@@ -47,7 +47,8 @@ export async function keepFollowingPlan(paths: ClusterPaths, print: (text: strin
     if (restarted.length > 0) print(`${restarted.join(', ')} restarted for the new keys of the cluster\n`);
     if (plan.state !== 'running') return;
     if (followed === undefined) print('waiting for the next step of "wherry certs rotate"\n');
-    [followed, endMs] = [plan, performance.now() + maxIdleMs];
+    followed = plan;
+    endMs = performance.now() + maxIdleMs;
   }
 }
 
@@ -85,8 +86,10 @@ async function advance(paths: ClusterPaths, host: Host, plan: Plan): Promise<str
   requireStandardFiles(paths, host);
   writeProgress(paths, before);
   const programs: string[] = [];
-  for (let next = before.stage + 1; next <= stage; next++)
-    programs.push(...(await changeFiles(paths, host, plan, next)));
+  for (let next = before.stage + 1; next <= stage; next++) {
+    const affected = await changeFiles(paths, host, plan, next);
+    programs.push(...affected);
+  }
   const restarted = await restartPrograms(paths, host, programs);
   const readySince = before.readySince ?? (stage >= stages.nodes ? formatTime(Date.now()) : undefined);
   writeProgress(paths, { ...before, stage, readySince });

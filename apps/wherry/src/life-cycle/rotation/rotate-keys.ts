@@ -98,7 +98,11 @@ async function waitForLateClients(
   print(`\n${late}${force ? '' : 'Waiting for them. You can interrupt this command, and run it again later.\n'}\n`);
   if (force) return;
   await rotation.update({ state: 'paused' });
-  if (await poll(async () => (late = await describe()) === '', { timeoutMs, intervalMs: 3_000 })) return;
+  const areAllUpdated = async (): Promise<boolean> => {
+    late = await describe();
+    return late === '';
+  };
+  if (await poll(areAllUpdated, { timeoutMs, intervalMs: 3_000 })) return;
   throw new CliError(
     `the old keys still count.\n${late}Run this command again when that is done, or with --force. Pods that never call the API lose nothing.`,
   );
@@ -108,6 +112,7 @@ async function waitForLateClients(
 async function endOldTokens(client: RestClient, paths: ClusterPaths, plan: Plan): Promise<string> {
   const users = (await listUsers(client)).filter((user) => hasOldAuthority(user, newAuthorityOf(plan)));
   const hosts = hostsWithOldKeys(plan, (await client.resource(nodes).list()).items);
+  const replacedSecrets = await replaceTokens(client);
   return [
     '\nThe cluster has new keys. All earlier kubeconfigs and tokens are refused.\n',
     `Copy ${paths.adminKubeconfig} again to the places that use it.\n`,
@@ -115,7 +120,7 @@ async function endOldTokens(client: RestClient, paths: ClusterPaths, plan: Plan)
       'These users need a new kubeconfig, from "wherry user remove" and "wherry user add":',
       users.map(({ name }) => name),
     ),
-    section('The tokens in these Secrets are new:', await replaceTokens(client)),
+    section('The tokens in these Secrets are new:', replacedSecrets),
     section('On these hosts, run the command that "wherry token create --print-join-command" prints:', hosts),
   ].join('');
 }

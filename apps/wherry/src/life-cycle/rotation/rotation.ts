@@ -1,4 +1,4 @@
-import { type Node, nodes } from '@wherry/api';
+import { isNodeReady, type Node, nodes } from '@wherry/api';
 import { poll, retry } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { caCertHashes } from '../../certs/bootstrap/ca-cert-hash.ts';
@@ -7,7 +7,6 @@ import { reportOf } from '../../certs/rotation/host-progress.ts';
 import { createKeys, ensureExchangeKey, findNewKeys, sealKeys } from '../../certs/rotation/new-keys.ts';
 import { isSignedBy, type KeyFiles, type Plan, signWith, writePlan } from '../../certs/rotation/plan.ts';
 import { stages } from '../../certs/rotation/stages.ts';
-import { isNodeReady } from '../../checks/node-state.ts';
 import { type Host, knownStoreEndpoints } from '../../config/host.ts';
 import { setupOf } from '../../config/setup.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
@@ -115,11 +114,8 @@ export class Rotation {
     let late: string[] = [];
     const areDone = async (): Promise<boolean> => {
       const all = await this.listNodes();
-      const report = (name: string) =>
-        reportOf(
-          all.find(({ metadata }) => metadata.name === name),
-          this.plan,
-        );
+      const nodeNamed = (name: string) => all.find(({ metadata }) => metadata.name === name);
+      const report = (name: string) => reportOf(nodeNamed(name), this.plan);
       late = choose(all).filter((name) => report(name).stage < this.plan.stage);
       for (const name of late) {
         const { problem } = report(name);

@@ -21,7 +21,7 @@ import type { SettingsTarget } from './host-target.ts';
 import { changedDaemons, replaceDaemons } from './replace-daemons.ts';
 
 /** Returns whether daemons or backups of this host run with other settings than those of the cluster. */
-export function hasOutdatedDaemons(target: SettingsTarget, settings: Settings): boolean {
+export function hasOutdatedSettings(target: SettingsTarget, settings: Settings): boolean {
   const { host } = target;
   if (!isSameSettings(scheduleOf(target.paths, host), scheduleOf(target.paths, { ...host, ...settings }))) return true;
   return (

@@ -29,7 +29,7 @@ const withoutCluster = { idleTimeoutMs: 15_000, mayStayUnhealthy: true };
 export interface SettingsTarget {
   paths: ClusterPaths;
   host: Host;
-  /** Returns the settings of the cluster, with those of this host's kubelet. The daemons may run with older ones. */
+  /** Returns the settings of the cluster, with those of this host. The daemons may run with older ones. */
   read(): Promise<Settings>;
   /** Returns the daemons of this host in start order. */
   daemons(settings: Settings): Component[];
@@ -92,19 +92,19 @@ export function openSettingsTarget(paths: ClusterPaths): SettingsTarget {
 /** Reads the configuration that applies to all hosts. */
 export async function readClusterConfiguration(paths: ClusterPaths): Promise<ClusterConfiguration> {
   await using client = openHostClient(paths);
-  const { data } = await client.resource(configMaps).get(clusterConfigurationMapName, { namespace: namespace });
+  const { data } = await client.resource(configMaps).get(clusterConfigurationMapName, { namespace });
   return parseClusterConfiguration(data?.[clusterConfigurationKey]);
 }
 
 export async function saveClusterConfiguration(paths: ClusterPaths, cluster: ClusterConfiguration): Promise<void> {
   await using client = openHostClient(paths);
   const resource = client.resource(configMaps);
-  const { data } = await resource.get(clusterConfigurationMapName, { namespace: namespace });
+  const { data } = await resource.get(clusterConfigurationMapName, { namespace });
   if (isSameSettings(parseClusterConfiguration(data?.[clusterConfigurationKey]), cluster)) return;
   const patch = { data: { [clusterConfigurationKey]: stringify(cluster, { lineWidth: 0 }) } };
   await resource.patch(clusterConfigurationMapName, patch, {
     type: 'merge',
-    namespace: namespace,
+    namespace,
     fieldManager: 'wherry',
   });
 }

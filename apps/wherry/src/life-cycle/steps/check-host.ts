@@ -5,6 +5,7 @@ import { checkNetworkSupport } from '../../checks/host/network-support.ts';
 import { announcedAddress, type ClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { type Host, requiredPorts } from '../../config/host.ts';
 import { ipvsSchedulerOf, proxyModeOf } from '../../config/proxy-mode.ts';
+import { setupOf } from '../../config/setup.ts';
 import { asWarning } from '../../host/finding.ts';
 import { readJoinedHost } from '../../host/host.ts';
 import { hasAddress } from '../../host/network/host-address.ts';
@@ -36,7 +37,8 @@ export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Pr
   const { paths, role, nodeName } = options;
   const existing = readJoinedHost(paths);
   requireStore(paths);
-  failOnProblems([hostConflict(existing, { verb, role, nodeName }) ?? []].flat());
+  const conflict = hostConflict(existing, { verb, role, nodeName });
+  if (conflict !== undefined) failOnProblems([conflict]);
   if (existing === undefined && hasStoreData(paths)) failOnProblems([leftoverStoreMessage]);
   readRegistriesFile(paths);
   const flag = verb === 'init' ? '--apiserver-advertise-address' : '--node-ip';
@@ -54,7 +56,8 @@ export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Pr
 
 /** Runs the checks of `checkHost` for `up`, which only warns: it has no flag to ignore a check. */
 export async function warnAboutHost(paths: ClusterPaths, host: Host, progress: Progress): Promise<void> {
-  const { findings } = await checkMachine({ ...host, paths, ports: requiredPorts(host.role), evictsForDisk: false });
+  const { evictsForDisk } = setupOf(host);
+  const { findings } = await checkMachine({ ...host, paths, ports: requiredPorts(host.role), evictsForDisk });
   for (const warning of warningTexts(findings.map(asWarning))) progress.warn(warning);
 }
 

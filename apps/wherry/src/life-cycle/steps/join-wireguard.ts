@@ -10,7 +10,7 @@ import {
 } from '../../certs/bootstrap/bootstrap-objects.ts';
 import type { DaemonContext } from './start-daemons.ts';
 
-const patience = { timeoutMs: 120_000, intervalMs: 250 };
+const retryLimits = { timeoutMs: 120_000, intervalMs: 250 };
 
 /** Lets bootstrap tokens add nodes to the network. The admission plugin NodeRestriction limits them to that change. */
 export async function allowJoiningWireguard(admin: RestClient): Promise<void> {
@@ -26,11 +26,11 @@ export function joinWireguard({ host, progress }: DaemonContext, bootstrap: Rest
   const patch = { metadata: { labels: { [wireguard.memberLabel]: 'true' } } };
   return progress.step('WireGuard', async () => {
     const addLabel = () => resource.patch(host.nodeName, patch, { type: 'merge' });
-    await retry(addLabel, { ...patience, isTemporary: isTemporaryFailure });
+    await retry(addLabel, { ...retryLimits, isTemporary: isTemporaryFailure });
     await retry(async () => {
       const { status } = await resource.get(host.nodeName);
       const condition = status?.conditions?.find(({ type }) => type === 'NetworkUnavailable');
       if (condition?.status !== 'False') throw new Error(condition?.message ?? 'the kubelet has no pod network');
-    }, patience);
+    }, retryLimits);
   });
 }

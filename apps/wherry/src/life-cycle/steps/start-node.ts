@@ -1,4 +1,5 @@
 import { existsSync, rmSync } from 'node:fs';
+import { readyCondition } from '@wherry/api';
 import { isTemporaryFailure, type RestClient } from '@wherry/client';
 import { kubeProxyIdentity, requestClientCertificate } from '../../certs/bootstrap/request-client-certificate.ts';
 import { findNode, isNodeReadySince } from '../../checks/node-state.ts';
@@ -53,7 +54,7 @@ export function waitForNode(
     try {
       const node = await findNode(client, host.nodeName);
       if (node !== undefined && isNodeReadySince(node, sinceMs)) return undefined;
-      const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready');
+      const ready = readyCondition(node);
       if (
         host.cluster.podNetwork.backend === 'none' &&
         /^container runtime network not ready/.test(ready?.message ?? '')

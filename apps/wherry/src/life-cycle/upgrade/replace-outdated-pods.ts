@@ -1,4 +1,4 @@
-import { endpoints, type Pod, pods } from '@wherry/api';
+import { endpoints, isPodReady, type Pod, pods } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
@@ -99,10 +99,10 @@ async function replaceWithoutGap(client: RestClient, pod: Pod): Promise<void> {
     metadata: { name: '', generateName, namespace, annotations, labels: { ...others, [successorLabel]: '' } },
     spec: { ...pod.spec, ephemeralContainers: undefined },
   });
-  const isReady = async (): Promise<boolean | undefined> => {
+  const isReady = async (): Promise<boolean> => {
     const { status } = await resource.get(name, { namespace });
     if (status?.phase === 'Failed') throw new Error(`its successor failed: ${status.message ?? status.reason}`);
-    return status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True');
+    return isPodReady({ status });
   };
   try {
     if (!(await poll(isReady, { timeoutMs: readyTimeoutMs, intervalMs: 250 })))

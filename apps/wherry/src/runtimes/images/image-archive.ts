@@ -1,6 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { type FileHandle, open, unlink } from 'node:fs/promises';
 import { join, posix } from 'node:path';
+import type { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { CliError } from '@wherry/command-line';
@@ -134,14 +135,21 @@ async function* decompress(source: AsyncIterable<Uint8Array>): AsyncGenerator<Ui
     yield head;
     yield* { [Symbol.asyncIterator]: () => chunks };
   };
-  const magic = head.toString('hex', 0, 4);
-  const decoder = magic.startsWith('1f8b') ? createGunzip() : magic === '28b52ffd' ? createZstdDecompress() : undefined;
+  const decoder = decoderFor(head);
   if (decoder === undefined) return yield* all();
   const fed = pipeline(all(), decoder);
   // `fed` is awaited after the output. An error must not be an unhandled rejection until then.
   fed.catch(() => undefined);
   yield* decoder as AsyncIterable<Buffer>;
   await fed;
+}
+
+/** Recognizes gzip and zstd by their first bytes. */
+function decoderFor(head: Buffer): Transform | undefined {
+  const magic = head.toString('hex', 0, 4);
+  if (magic.startsWith('1f8b')) return createGunzip();
+  if (magic === '28b52ffd') return createZstdDecompress();
+  return undefined;
 }
 
 type Member = ArchivedFile & { readonly target: string | undefined };

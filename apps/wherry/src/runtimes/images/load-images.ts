@@ -1,5 +1,5 @@
 import { Readable, Writable } from 'node:stream';
-import type { Node } from '@wherry/api';
+import { type Node, readyCondition } from '@wherry/api';
 import { CliError, type Io, type Session, statusOf } from '@wherry/command-line';
 import { runRemoteCommand } from '@wherry/kubectl/remote-command';
 import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
@@ -111,7 +111,7 @@ export async function selectNodes(session: Session, names: readonly string[], se
  * images.
  */
 function nodeUnreachableReason({ status }: Node): string | undefined {
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+  const ready = readyCondition({ status });
   if (ready !== undefined && ready.status !== 'Unknown') return undefined;
   return `the node does not respond${ready?.message ? `: ${ready.message}` : ''}`;
 }

@@ -10,5 +10,6 @@ export function startsLikeBackup(head: Buffer): boolean {
 
 export async function isBackupFile(path: string): Promise<boolean> {
   await using file = await open(path, 'r');
-  return startsLikeBackup((await file.read(Buffer.alloc(manifestEntry.length + 1))).buffer);
+  const { buffer } = await file.read(Buffer.alloc(manifestEntry.length + 1));
+  return startsLikeBackup(buffer);
 }

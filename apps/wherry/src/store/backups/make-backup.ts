@@ -148,9 +148,8 @@ function readHostFiles(paths: ClusterPaths, host: Host | undefined): HostFiles {
 }
 
 function addFolder(files: HostFiles, paths: ClusterPaths, folder: string, depth: number): void {
-  for (const path of readdirSync(folder)
-    .sort()
-    .map((name) => join(folder, name))) {
+  for (const name of readdirSync(folder).sort()) {
+    const path = join(folder, name);
     // With --home, these folders are inside the configuration folder.
     if ([paths.state, paths.run, paths.log].includes(path)) continue;
     const stats = statSync(path, { throwIfNoEntry: false });

@@ -98,9 +98,10 @@ export async function findDueBackup(
   // Backups that are older than the authority on this host may belong to an earlier cluster, or have its old keys. A
   // rotation changes the file several times, and only the last change counts.
   const setUpMs = isRotating(paths) ? 0 : changedMs(join(paths.pki, 'ca.crt'));
-  const latest = (await findScheduledBackups(directory, member, makesArchives(schedule))).find(
-    ({ atMs }) => atMs <= nowMs && (atMs + 1_000 > setUpMs || setUpMs > nowMs),
-  );
+  const backups = await findScheduledBackups(directory, member, makesArchives(schedule));
+  // File names have whole seconds. Times in the future come from a wrong clock, and are ignored.
+  const isAfterSetUp = (atMs: number): boolean => atMs + 1_000 > setUpMs || setUpMs > nowMs;
+  const latest = backups.find(({ atMs }) => atMs <= nowMs && isAfterSetUp(atMs));
   if (latest !== undefined && latest.atMs + intervalMs > nowMs) {
     // One volume must not make the host save and copy all others over and over.
     if (failure?.isPartial && failure.atMs >= latest.atMs) return undefined;

@@ -93,7 +93,9 @@ function startTar(cwd: string, args: readonly string[], tolerated: RegExp): Tar 
   const child = spawn('tar', [...commonFlags, ...args], { cwd, env, signal: AbortSignal.timeout(timeoutMs) });
   let skipped: string | undefined;
   let error: string | undefined;
-  child.on('error', ({ message }) => void (error ??= message));
+  child.on('error', ({ message }) => {
+    error ??= message;
+  });
   // tar escapes line breaks in names.
   createInterface(child.stderr).on('line', (line) => {
     if (remark.test(line)) return;
@@ -102,6 +104,7 @@ function startTar(cwd: string, args: readonly string[], tolerated: RegExp): Tar 
   });
   const ended: Tar['ended'] = new Promise((resolve) => {
     child.once('close', (code, signal) => {
+      // GNU tar exits with 1 if a file changed while it was read, and with 2 after any error.
       const hasChanged = code === 1 && args.includes('--create');
       const hasOnlySkipped = code === 2 && skipped !== undefined && error === undefined;
       const isComplete = code === 0 || hasChanged || hasOnlySkipped;

@@ -36,10 +36,9 @@ export async function serversInBackup(file: string): Promise<string[]> {
   const entries = (await isBackupFile(file)) ? await readBackupFiles(file) : new Map<string, Buffer>();
   const record = entries.get('config/host.json')?.toString();
   const snapshot = await openSnapshot(file);
+  const host = record === undefined ? undefined : decodeHost(JSON.parse(record) as StoredHost, `host.json in ${file}`);
   return [
-    ...(record === undefined
-      ? []
-      : serversInRecord(decodeHost(JSON.parse(record) as StoredHost, `host.json in ${file}`))),
+    ...(host === undefined ? [] : serversInRecord(host)),
     ...kubeconfigFiles().flatMap((name) => urlsIn(entries.get(`config/${name}`)?.toString() ?? '')),
     ...(await serversInSnapshot(snapshot())),
   ];

@@ -51,7 +51,9 @@ function findSides(running: readonly RunningPlane[], silent: KnownStore | undefi
 
 function stepsToKeep(kept: Side, sides: readonly Side[]): string[] {
   const others = sides.filter((side) => side !== kept).flatMap(({ hosts }) => hosts);
-  const source = shellWord(kept.hosts[0]!.address);
+  // `findSides` returns no side without hosts.
+  const sourceAddress = kept.hosts[0]!.address;
+  const source = shellWord(sourceAddress);
   const steps = [`on ${addressesOf(others)}:  ${stopControlPlane}`];
   if (!kept.hasLeader) {
     const hasMajority = kept.hosts.length > kept.members.length / 2;
@@ -63,7 +65,7 @@ function stepsToKeep(kept: Side, sides: readonly Side[]): string[] {
     steps.push(`on ${address}:  wherry ${isNameTaken ? 'reset' : `recover --from=${source}`}`);
   }
   steps.push(
-    `on a worker that is not Ready in a minute:  wherry join ${shellWord(joinHostPort(kept.hosts[0]!.address, apiPort))}`,
+    `on a worker that is not Ready in a minute:  wherry join ${shellWord(joinHostPort(sourceAddress, apiPort))}`,
   );
   const state = kept.hasLeader ? '' : ', which does not work now';
   return [`To keep the store of ${addressesOf(kept.hosts)}${state}:`, ...steps.map((step) => `  ${step}`)];

@@ -78,7 +78,8 @@ test('a directory from the API is used only after the owner has set it on the ho
     `wherry settings unset backup.directory; wherry settings set backup.retention=1; cp -r ${usb}/store ${other}`,
   );
   const before = await contents();
-  await sh(`wherry get configmap wherry-config -n kube-system -o yaml |
+  await sh(`export KUBECONFIG=/etc/wherry/admin.kubeconfig
+    wherry get configmap wherry-config -n kube-system -o yaml |
     sed -E 's,^( +)retention: 1,&\\n\\1directory: ${other},' | wherry replace -f -`);
   const printed = await sh('wherry settings apply; wherry maintain; wherry backup --scheduled');
   expect(await contents()).toBe(before);

@@ -17,28 +17,29 @@ import {
 } from './schema.ts';
 
 export const ManagedFieldsEntry = object('io.k8s.apimachinery.pkg.apis.meta.v1.ManagedFieldsEntry', {
-  apiVersion: optional(string, 'API version of the object in which the fields are listed.'),
-  fieldsType: optional(string, 'Format of the field list. The only one is FieldsV1.'),
-  fieldsV1: optional(fieldsV1, 'Fields that the manager has set.'),
-  manager: optional(string, 'Name of the client that manages the fields.'),
-  operation: optional(string, 'Apply for server-side apply, or Update for all other requests.'),
-  subresource: optional(string, 'Subresource that was used, such as status. Empty for the object itself.'),
-  time: optional(time, 'Time when the manager last changed the list.'),
+  apiVersion: optional(3, string, 'API version of the object in which the fields are listed.'),
+  fieldsType: optional(6, string, 'Format of the field list. The only one is FieldsV1.'),
+  fieldsV1: optional(7, fieldsV1, 'Fields that the manager has set.'),
+  manager: optional(1, string, 'Name of the client that manages the fields.'),
+  operation: optional(2, string, 'Apply for server-side apply, or Update for all other requests.'),
+  subresource: optional(8, string, 'Subresource that was used, such as status. Empty for the object itself.'),
+  time: optional(4, time, 'Time when the manager last changed the list.'),
 });
 export type ManagedFieldsEntry = Static<typeof ManagedFieldsEntry>;
 
 export const OwnerReference = object(
   'io.k8s.apimachinery.pkg.apis.meta.v1.OwnerReference',
   {
-    apiVersion: required(string, 'API group and version of the owner.'),
+    apiVersion: required(5, string, 'API group and version of the owner.'),
     blockOwnerDeletion: pointer(
+      7,
       boolean,
       'Whether foreground deletion of the owner must wait until this object is deleted.',
     ),
-    controller: pointer(boolean, 'Whether the owner is the controller that manages this object.'),
-    kind: required(string, 'Kind of the owner.'),
-    name: required(string, 'Name of the owner.'),
-    uid: required(string, 'UID of the owner.'),
+    controller: pointer(6, boolean, 'Whether the owner is the controller that manages this object.'),
+    kind: required(1, string, 'Kind of the owner.'),
+    name: required(3, string, 'Name of the owner.'),
+    uid: required(4, string, 'UID of the owner.'),
   },
   { mapType: 'atomic' },
 );
@@ -48,50 +49,61 @@ export const ObjectMeta = object(
   'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta',
   {
     annotations: optional(
+      12,
       map(string),
       'Arbitrary metadata for tools, as keys and values. Objects cannot be selected by their annotations.',
     ),
     creationTimestamp: optional(
+      8,
       time,
       'CreationTimestamp is a timestamp that the server sets when it creates the object.',
     ),
     deletionGracePeriodSeconds: pointer(
+      10,
       int64,
       'Time in seconds that the object has to terminate gracefully before it is removed. Set when its deletion is requested.',
     ),
     deletionTimestamp: optional(
+      9,
       time,
       'Time at which the object will be removed. Set by the server when its deletion is requested.',
     ),
     finalizers: optional(
+      14,
       list(string, { listType: 'set', patchStrategy: 'merge' }),
       'Identifiers of components that have work to do before the object can be removed. Each removes its entry when it is done.',
     ),
     generateName: optional(
+      2,
       string,
       'Prefix for the name of the object. The server adds a unique suffix if name is not set.',
     ),
-    generation: optional(int64, 'Sequence number that increases with each change of the desired state.'),
-    labels: optional(map(string), 'Keys and values for organizing and selecting objects.'),
+    generation: optional(7, int64, 'Sequence number that increases with each change of the desired state.'),
+    labels: optional(11, map(string), 'Keys and values for organizing and selecting objects.'),
     managedFields: optional(
+      17,
       list(ManagedFieldsEntry, { listType: 'atomic' }),
       'Fields of the object that each manager (user or component) has set. Used by server-side apply.',
     ),
     name: stored(
+      1,
       string,
       'Name of the object, which must be unique for its kind in the namespace. It cannot be changed.',
     ),
-    namespace: optional(string, 'Namespace of the object. It cannot be changed.'),
+    namespace: optional(3, string, 'Namespace of the object. It cannot be changed.'),
     ownerReferences: optional(
+      13,
       list(OwnerReference, { listType: 'map', mapKeys: ['uid'], patchStrategy: 'merge', patchMergeKey: 'uid' }),
       'Objects that this object depends on. It is deleted when all of them have been deleted.',
     ),
     resourceVersion: optional(
+      6,
       string,
       'Opaque value that changes with each update of the object. Use it to detect concurrent changes.',
     ),
-    selfLink: optional(string, 'Deprecated: no longer set.'),
+    selfLink: optional(4, string, 'Deprecated: no longer set.'),
     uid: optional(
+      5,
       string,
       'Unique ID of the object, which differs from that of earlier objects with the same name. Set by the server.',
     ),
@@ -105,29 +117,30 @@ export type TemplateMeta = Omit<ObjectMeta, 'name'> & { name?: string | undefine
 
 /** The field `metadata` of a template. It has the schema of all metadata, but its type needs no name. */
 export function templateMetadata(doc: string): TypedField<TemplateMeta, 'optional'> {
-  return alwaysWritten(ObjectMeta, doc);
+  return alwaysWritten(1, ObjectMeta, doc);
 }
 
-/** The schemas of apiVersion, kind and metadata, which all kinds have. */
+/** The schemas of apiVersion, kind and metadata, which all kinds have. In protobuf, the envelope has the first two. */
 export const objectFields = {
   apiVersion: optional(string, 'API group and version of this object.'),
   kind: optional(string, 'Kind of this object.'),
-  metadata: stored(ObjectMeta, 'Standard metadata, such as name, labels and annotations.'),
+  metadata: stored(1, ObjectMeta, 'Standard metadata, such as name, labels and annotations.'),
 };
 
-/** The schemas of the fields that the conditions of most kinds have. */
+/** The schemas of the fields that the conditions of most kinds have, with their most common numbers. */
 export const conditionFields = {
-  lastTransitionTime: optional(time, "Time of the last change of the condition's status."),
-  message: optional(string, 'Human-readable details about the last change.'),
-  reason: optional(string, 'Machine-readable reason for the last change, in CamelCase.'),
-  status: required(string, 'Status of the condition: True, False or Unknown.'),
-  type: required(string, 'Type of the condition.'),
+  lastTransitionTime: optional(3, time, "Time of the last change of the condition's status."),
+  message: optional(5, string, 'Human-readable details about the last change.'),
+  reason: optional(4, string, 'Machine-readable reason for the last change, in CamelCase.'),
+  status: required(2, string, 'Status of the condition: True, False or Unknown.'),
+  type: required(1, string, 'Type of the condition.'),
 };
 
 export const LabelSelectorRequirement = object('io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement', {
-  key: required(string, 'Label key that the requirement applies to.'),
-  operator: required(string, 'Relation between the key and the values: In, NotIn, Exists or DoesNotExist.'),
+  key: required(1, string, 'Label key that the requirement applies to.'),
+  operator: required(2, string, 'Relation between the key and the values: In, NotIn, Exists or DoesNotExist.'),
   values: optional(
+    3,
     list(string, { listType: 'atomic' }),
     'Values to compare with. Must be empty for Exists and DoesNotExist.',
   ),
@@ -138,10 +151,11 @@ export const LabelSelector = object(
   'io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector',
   {
     matchExpressions: optional(
+      2,
       list(LabelSelectorRequirement, { listType: 'atomic' }),
       'Requirements for labels. All of them must be met.',
     ),
-    matchLabels: optional(map(string), 'Labels that an object must have, with their values.'),
+    matchLabels: optional(1, map(string), 'Labels that an object must have, with their values.'),
   },
   {
     doc: 'Selects objects by their labels. All requirements must be met. An empty selector matches all objects.',
@@ -151,12 +165,12 @@ export const LabelSelector = object(
 export type LabelSelector = Static<typeof LabelSelector>;
 
 export const Condition = object('io.k8s.apimachinery.pkg.apis.meta.v1.Condition', {
-  lastTransitionTime: required(time, "Time of the last change of the condition's status."),
-  message: required(string, 'Human-readable details about the last change.'),
-  observedGeneration: optional(int64, 'Generation of the spec that the condition is based on.'),
-  reason: required(string, 'Machine-readable reason for the last change, in CamelCase.'),
-  status: required(string, 'Status of the condition: True, False or Unknown.'),
-  type: required(string, 'Type of the condition.'),
+  lastTransitionTime: required(4, time, "Time of the last change of the condition's status."),
+  message: required(6, string, 'Human-readable details about the last change.'),
+  observedGeneration: optional(3, int64, 'Generation of the spec that the condition is based on.'),
+  reason: required(5, string, 'Machine-readable reason for the last change, in CamelCase.'),
+  status: required(2, string, 'Status of the condition: True, False or Unknown.'),
+  type: required(1, string, 'Type of the condition.'),
 });
 export type Condition = Static<typeof Condition>;
 

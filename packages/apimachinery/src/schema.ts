@@ -93,8 +93,25 @@ export type Schema =
   | MapSchema
   | ObjectSchema;
 
+/** The number of a field in the protobuf message of its object, or in an inline message. */
+export type FieldNumber = number | InlineFieldNumber;
+
+/** The place of a field in an inline message: a nested message whose fields belong to the parent object in JSON. */
+export interface InlineFieldNumber {
+  /** The name of the inline message, such as VolumeSource. */
+  readonly message: string;
+  /** The number of the inline message in its parent. */
+  readonly messageNumber: number;
+  /** The number of the field in the inline message. */
+  readonly number: FieldNumber;
+}
+
 /** A field of an object. */
 export interface Field {
+  /** The number in upstream's .proto files. Fields without a number exist only in JSON. */
+  readonly number?: FieldNumber | undefined;
+  /** Whether protobuf wraps the list of this field in a message. */
+  readonly isWrappedList?: boolean | undefined;
   readonly schema: Schema;
   readonly doc?: string | undefined;
   /**
@@ -189,28 +206,42 @@ export function object<F extends FieldMap>(
   return { type: 'object', id, fields, ...options };
 }
 
-export function optional<T>(
-  schema: Schema & Typed<T>,
-  doc?: string,
-  options: Pick<Field, 'mapType'> = {},
-): TypedField<T, 'optional'> {
-  return { schema, doc, presence: 'optional', ...options };
+type FieldOptions = Pick<Field, 'mapType'>;
+
+/**
+ * Declares a field. Fields of built-in kinds begin with their protobuf number. Other schemas, such as those of
+ * configuration files, need no numbers.
+ *
+ * @example
+ * const HostAlias = object('io.k8s.api.core.v1.HostAlias', { ip: required(1, string, 'IP address of the entry.') });
+ * const Settings = object('Settings', { port: optional(int32) });
+ */
+export interface FieldBuilder<P extends Field['presence']> {
+  <T>(number: FieldNumber, schema: Schema & Typed<T>, doc?: string, options?: FieldOptions): TypedField<T, P>;
+  <T>(schema: Schema & Typed<T>, doc?: string, options?: FieldOptions): TypedField<T, P>;
 }
+
+export const optional: FieldBuilder<'optional'> = fieldBuilder({ presence: 'optional' });
 /** A field that clients may omit. The server then writes its zero value: `{}`, `0`, `false` or `''`. */
-export function alwaysWritten<T>(schema: Schema & Typed<T>, doc?: string): TypedField<T, 'optional'> {
-  return { schema, doc, presence: 'optional', isAlwaysWritten: true };
-}
+export const alwaysWritten: FieldBuilder<'optional'> = fieldBuilder({ presence: 'optional', isAlwaysWritten: true });
 /** An optional field whose zero value (`false`, `0`, `''`) differs from its absence. */
-export function pointer<T>(schema: Schema & Typed<T>, doc?: string): TypedField<T, 'optional'> {
-  return { schema, doc, presence: 'optional', pointer: true };
-}
-export function required<T>(schema: Schema & Typed<T>, doc?: string): TypedField<T, 'required'> {
-  return { schema, doc, presence: 'required' };
-}
+export const pointer: FieldBuilder<'optional'> = fieldBuilder({ presence: 'optional', pointer: true });
+export const required: FieldBuilder<'required'> = fieldBuilder({ presence: 'required' });
+/** A field that clients may omit, but that all objects from the server have. */
+export const stored: FieldBuilder<'stored'> = fieldBuilder({ presence: 'stored' });
+
 /** An optional field whose type contains the field itself. */
-export function recursive<T>(resolve: () => Schema & Typed<T>, doc?: string): TypedField<T, 'optional'> {
-  let schema: (Schema & Typed<T>) | undefined;
+export function recursive<T>(
+  number: FieldNumber,
+  resolve: () => Schema & Typed<T>,
+  doc?: string,
+): TypedField<T, 'optional'>;
+export function recursive<T>(resolve: () => Schema & Typed<T>, doc?: string): TypedField<T, 'optional'>;
+export function recursive(...args: FieldArguments<() => Schema>): Field {
+  const [number, resolve, doc] = startsWithNumber(args) ? args : [undefined, ...args];
+  let schema: Schema | undefined;
   return {
+    number,
     get schema() {
       return (schema ??= resolve());
     },
@@ -218,7 +249,18 @@ export function recursive<T>(resolve: () => Schema & Typed<T>, doc?: string): Ty
     presence: 'optional',
   };
 }
-/** A field that clients may omit, but that all objects from the server have. */
-export function stored<T>(schema: Schema & Typed<T>, doc?: string): TypedField<T, 'stored'> {
-  return { schema, doc, presence: 'stored' };
+
+type PlainArguments<S> = [schema: S, doc?: string | undefined, options?: FieldOptions | undefined];
+type NumberedArguments<S> = [number: FieldNumber, ...PlainArguments<S>];
+type FieldArguments<S> = NumberedArguments<S> | PlainArguments<S>;
+
+function fieldBuilder(traits: Pick<Field, 'presence' | 'pointer' | 'isAlwaysWritten'>) {
+  return (...args: FieldArguments<Schema>): Field => {
+    const [number, schema, doc, options] = startsWithNumber(args) ? args : [undefined, ...args];
+    return { number, schema, doc, ...traits, ...options };
+  };
+}
+
+function startsWithNumber<S extends object>(args: FieldArguments<S>): args is NumberedArguments<S> {
+  return typeof args[0] === 'number' || 'messageNumber' in args[0];
 }

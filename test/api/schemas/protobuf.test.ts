@@ -1,13 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { apiVersionOf, resources } from '@wherry/api';
-import { type ObjectSchema, type Schema, decode } from '@wherry/apimachinery';
+import { type Schema, decode } from '@wherry/apimachinery';
 import type { Field } from 'protobufjs';
 import { expect, test } from 'vitest';
 import { decodeProtobufBody } from '../../../apps/apiserver/src/encoding/protobuf/decode-body.ts';
 import { decodeProtobufEnvelope } from '../../../apps/apiserver/src/encoding/protobuf/decode.ts';
 import { encodeProtobufEnvelope, encodeProtobufMessage } from '../../../apps/apiserver/src/encoding/protobuf/encode.ts';
-import { protobufMessageForSchema } from '../../../apps/apiserver/src/encoding/protobuf/messages.ts';
+import {
+  protobufMessageForSchema,
+  type ProtobufMessage,
+} from '../../../apps/apiserver/src/encoding/protobuf/messages.ts';
 import { protobufSchemas } from '../../../apps/apiserver/src/testing/protobuf-schemas.ts';
 import { readUpstreamMessages, upstreamFiles } from './upstream-messages.ts';
 
@@ -16,7 +19,7 @@ const upstream = readUpstreamMessages();
 const omitted = new Set(['ListMeta.shardInfo']);
 
 test.each([...protobufSchemas])('%s has the field numbers and types of upstream', (id, schema) => {
-  expectEqualMessage(schema, id);
+  expectEqualMessage(protobufMessageForSchema(schema), id);
 });
 
 /** Upstream keeps an object of each kind with all fields set, as JSON and as protobuf. */
@@ -43,11 +46,11 @@ test.each(resources.filter(({ kind }) => kind !== 'APIService'))(
   },
 );
 
-function expectEqualMessage(schema: ObjectSchema, id: string): void {
+function expectEqualMessage(message: ProtobufMessage, id: string): void {
   const published = upstream.lookupType(messageName(id));
-  const ours = protobufMessageForSchema(schema, id).fields.map(({ number, name, inline, wrapped, schema: value }) => {
+  const ours = message.fields.map(({ number, name, inline, wrapped, schema: value }) => {
     if (inline === undefined) return `${number} ${plain(name)} ${wrapped ? `{${ourType(value)}}` : ourType(value)}`;
-    expectEqualMessage(schema, name);
+    expectEqualMessage(inline, name);
     // An inline message has no name in JSON.
     return `${number} ${plain(published.fieldsById[number]?.name ?? '')} ${lastPart(name)}`;
   });

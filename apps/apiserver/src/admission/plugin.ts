@@ -1,7 +1,7 @@
+import type { DeleteOptions } from '@wherry/api';
 import type { KubeObject, ObjectSchema } from '@wherry/apimachinery';
 import type { RbacAuthorizer } from '../access/authorization/rbac/rbac-authorizer.ts';
 import type { AccessControl } from '../access/identify.ts';
-import type { DeleteOptions } from '../registry/delete-options.ts';
 import type { Registry } from '../registry/registry.ts';
 import type { Served } from '../registry/served.ts';
 import type { SideEffects } from '../registry/strategy.ts';

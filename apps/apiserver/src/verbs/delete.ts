@@ -1,9 +1,9 @@
+import { DeleteOptions } from '@wherry/api';
 import { badRequest, decode, decodeFailureMessage, isMap, isNotFound, success } from '@wherry/apimachinery';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import { parseBody } from '../encoding/body.ts';
 import type { ObjectView } from '../encoding/views/json-view.ts';
 import { selectReadView, selectView } from '../encoding/views/select-view.ts';
-import { DeleteOptions } from '../registry/delete-options.ts';
 import { cacheKey, type Served } from '../registry/served.ts';
 import { encodedJsonAnswer, jsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
 import { booleanParameter, integerParameter } from '../request/query-values.ts';

@@ -1,9 +1,9 @@
+import type { DeleteOptions } from '@wherry/api';
 import { clone, conflict, notFound, type KubeObject } from '@wherry/apimachinery';
 import { mutate, validate } from '../admission/chain.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import type { Entry } from '../cache/entry.ts';
 import { commitDelete, commitPut, dryRunEntry } from '../registry/commit.ts';
-import type { DeleteOptions } from '../registry/delete-options.ts';
 import { groupResource, formatMetaTime } from '../registry/object-meta.ts';
 import { servedObject, convertEntry, storageKey, type Served } from '../registry/served.ts';
 import { addSideEffects, noSideEffects } from '../registry/strategy.ts';

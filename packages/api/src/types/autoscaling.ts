@@ -17,92 +17,95 @@ import {
 } from '@wherry/apimachinery';
 
 export const HPAScalingPolicy = object('io.k8s.api.autoscaling.v2.HPAScalingPolicy', {
-  periodSeconds: required(int32, 'Time in seconds in which the change is allowed, at most 1800.'),
-  type: required(string, 'Unit of the value: Pods or Percent.'),
-  value: required(int32, 'Maximum change of the number of pods in the period.'),
+  periodSeconds: required(3, int32, 'Time in seconds in which the change is allowed, at most 1800.'),
+  type: required(1, string, 'Unit of the value: Pods or Percent.'),
+  value: required(2, int32, 'Maximum change of the number of pods in the period.'),
 });
 export type HPAScalingPolicy = Static<typeof HPAScalingPolicy>;
 
 export const HPAScalingRules = object('io.k8s.api.autoscaling.v2.HPAScalingRules', {
-  policies: optional(list(HPAScalingPolicy, { listType: 'atomic' }), 'Limits for the speed of scaling.'),
+  policies: optional(2, list(HPAScalingPolicy, { listType: 'atomic' }), 'Limits for the speed of scaling.'),
   selectPolicy: pointer(
+    1,
     string,
     'Which policy to apply: Max (the default) for the largest change, Min for the smallest one, or Disabled to not scale in this direction.',
   ),
   stabilizationWindowSeconds: pointer(
+    3,
     int32,
     'Time in seconds for which earlier recommendations are taken into account, at most 3600.',
   ),
-  tolerance: pointer(quantity, 'Relative difference from the target within which the autoscaler does not scale.'),
+  tolerance: pointer(4, quantity, 'Relative difference from the target within which the autoscaler does not scale.'),
 });
 export type HPAScalingRules = Static<typeof HPAScalingRules>;
 
 export const HorizontalPodAutoscalerBehavior = object('io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerBehavior', {
-  scaleDown: optional(HPAScalingRules, 'Rules for scaling down.'),
-  scaleUp: optional(HPAScalingRules, 'Rules for scaling up.'),
+  scaleDown: optional(2, HPAScalingRules, 'Rules for scaling down.'),
+  scaleUp: optional(1, HPAScalingRules, 'Rules for scaling up.'),
 });
 export type HorizontalPodAutoscalerBehavior = Static<typeof HorizontalPodAutoscalerBehavior>;
 
 export const MetricTarget = object('io.k8s.api.autoscaling.v2.MetricTarget', {
-  averageUtilization: pointer(int32, 'Target for the average over all pods, as a percentage of their requests.'),
-  averageValue: pointer(quantity, 'Target for the average over all pods, as a quantity.'),
-  type: required(string, 'Type of the target: Utilization, Value or AverageValue.'),
-  value: pointer(quantity, 'Target for the metric, as a quantity.'),
+  averageUtilization: pointer(4, int32, 'Target for the average over all pods, as a percentage of their requests.'),
+  averageValue: pointer(3, quantity, 'Target for the average over all pods, as a quantity.'),
+  type: required(1, string, 'Type of the target: Utilization, Value or AverageValue.'),
+  value: pointer(2, quantity, 'Target for the metric, as a quantity.'),
 });
 export type MetricTarget = Static<typeof MetricTarget>;
 
 export const ContainerResourceMetricSource = object('io.k8s.api.autoscaling.v2.ContainerResourceMetricSource', {
-  container: required(string, 'Name of the container.'),
-  name: required(string, 'Name of the resource, such as cpu.'),
-  target: required(MetricTarget, 'Target value of the metric.'),
+  container: required(3, string, 'Name of the container.'),
+  name: required(1, string, 'Name of the resource, such as cpu.'),
+  target: required(2, MetricTarget, 'Target value of the metric.'),
 });
 export type ContainerResourceMetricSource = Static<typeof ContainerResourceMetricSource>;
 
 export const MetricIdentifier = object('io.k8s.api.autoscaling.v2.MetricIdentifier', {
-  name: required(string, 'Name of the metric.'),
-  selector: optional(LabelSelector, 'Selects the time series of the metric by their labels.'),
+  name: required(1, string, 'Name of the metric.'),
+  selector: optional(2, LabelSelector, 'Selects the time series of the metric by their labels.'),
 });
 export type MetricIdentifier = Static<typeof MetricIdentifier>;
 
 export const ExternalMetricSource = object('io.k8s.api.autoscaling.v2.ExternalMetricSource', {
-  metric: required(MetricIdentifier, 'Name and selector of the metric.'),
-  target: required(MetricTarget, 'Target value of the metric.'),
+  metric: required(1, MetricIdentifier, 'Name and selector of the metric.'),
+  target: required(2, MetricTarget, 'Target value of the metric.'),
 });
 export type ExternalMetricSource = Static<typeof ExternalMetricSource>;
 
 export const CrossVersionObjectReference = object('io.k8s.api.autoscaling.v2.CrossVersionObjectReference', {
-  apiVersion: optional(string, 'API group and version of the object.'),
-  kind: required(string, 'Kind of the object.'),
-  name: required(string, 'Name of the object.'),
+  apiVersion: optional(3, string, 'API group and version of the object.'),
+  kind: required(1, string, 'Kind of the object.'),
+  name: required(2, string, 'Name of the object.'),
 });
 export type CrossVersionObjectReference = Static<typeof CrossVersionObjectReference>;
 
 export const ObjectMetricSource = object('io.k8s.api.autoscaling.v2.ObjectMetricSource', {
-  describedObject: required(CrossVersionObjectReference, 'The object that the metric describes.'),
-  metric: required(MetricIdentifier, 'Name and selector of the metric.'),
-  target: required(MetricTarget, 'Target value of the metric.'),
+  describedObject: required(1, CrossVersionObjectReference, 'The object that the metric describes.'),
+  metric: required(3, MetricIdentifier, 'Name and selector of the metric.'),
+  target: required(2, MetricTarget, 'Target value of the metric.'),
 });
 export type ObjectMetricSource = Static<typeof ObjectMetricSource>;
 
 export const PodsMetricSource = object('io.k8s.api.autoscaling.v2.PodsMetricSource', {
-  metric: required(MetricIdentifier, 'Name and selector of the metric.'),
-  target: required(MetricTarget, 'Target value of the metric, as an average of all pods.'),
+  metric: required(1, MetricIdentifier, 'Name and selector of the metric.'),
+  target: required(2, MetricTarget, 'Target value of the metric, as an average of all pods.'),
 });
 export type PodsMetricSource = Static<typeof PodsMetricSource>;
 
 export const ResourceMetricSource = object('io.k8s.api.autoscaling.v2.ResourceMetricSource', {
-  name: required(string, 'Name of the resource, such as cpu.'),
-  target: required(MetricTarget, 'Target value of the metric.'),
+  name: required(1, string, 'Name of the resource, such as cpu.'),
+  target: required(2, MetricTarget, 'Target value of the metric.'),
 });
 export type ResourceMetricSource = Static<typeof ResourceMetricSource>;
 
 export const MetricSpec = object('io.k8s.api.autoscaling.v2.MetricSpec', {
-  containerResource: optional(ContainerResourceMetricSource, 'Resource usage of one container in each pod.'),
-  external: optional(ExternalMetricSource, 'Metric from outside the cluster.'),
-  object: optional(ObjectMetricSource, 'Metric of a single object.'),
-  pods: optional(PodsMetricSource, 'Metric of each pod.'),
-  resource: optional(ResourceMetricSource, 'Resource usage of each pod: cpu or memory.'),
+  containerResource: optional(7, ContainerResourceMetricSource, 'Resource usage of one container in each pod.'),
+  external: optional(5, ExternalMetricSource, 'Metric from outside the cluster.'),
+  object: optional(2, ObjectMetricSource, 'Metric of a single object.'),
+  pods: optional(3, PodsMetricSource, 'Metric of each pod.'),
+  resource: optional(4, ResourceMetricSource, 'Resource usage of each pod: cpu or memory.'),
   type: required(
+    1,
     string,
     'Type of the metric, which is the name of the field that is set: ContainerResource, External, Object, Pods or Resource.',
   ),
@@ -110,14 +113,15 @@ export const MetricSpec = object('io.k8s.api.autoscaling.v2.MetricSpec', {
 export type MetricSpec = Static<typeof MetricSpec>;
 
 export const HorizontalPodAutoscalerSpec = object('io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec', {
-  behavior: optional(HorizontalPodAutoscalerBehavior, 'How fast to scale up and down.'),
-  maxReplicas: required(int32, 'Maximum number of pods.'),
+  behavior: optional(5, HorizontalPodAutoscalerBehavior, 'How fast to scale up and down.'),
+  maxReplicas: required(3, int32, 'Maximum number of pods.'),
   metrics: optional(
+    4,
     list(MetricSpec, { listType: 'atomic' }),
     'Metrics that determine the number of pods. Defaults to an average CPU utilization of 80%.',
   ),
-  minReplicas: pointer(int32, 'Minimum number of pods. Defaults to 1.'),
-  scaleTargetRef: required(CrossVersionObjectReference, 'Workload to scale.'),
+  minReplicas: pointer(2, int32, 'Minimum number of pods. Defaults to 1.'),
+  scaleTargetRef: required(1, CrossVersionObjectReference, 'Workload to scale.'),
 });
 export type HorizontalPodAutoscalerSpec = Static<typeof HorizontalPodAutoscalerSpec>;
 
@@ -128,56 +132,57 @@ export const HorizontalPodAutoscalerCondition = object(
 export type HorizontalPodAutoscalerCondition = Static<typeof HorizontalPodAutoscalerCondition>;
 
 export const MetricValueStatus = object('io.k8s.api.autoscaling.v2.MetricValueStatus', {
-  averageUtilization: pointer(int32, 'Current average of all pods, as a percentage of the requested resource.'),
-  averageValue: pointer(quantity, 'Current average of all pods.'),
-  value: pointer(quantity, 'Current value.'),
+  averageUtilization: pointer(3, int32, 'Current average of all pods, as a percentage of the requested resource.'),
+  averageValue: pointer(2, quantity, 'Current average of all pods.'),
+  value: pointer(1, quantity, 'Current value.'),
 });
 export type MetricValueStatus = Static<typeof MetricValueStatus>;
 
 export const ContainerResourceMetricStatus = object('io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus', {
-  container: required(string, 'Name of the container.'),
-  current: required(MetricValueStatus, 'Current value of the metric.'),
-  name: required(string, 'Name of the resource, such as cpu.'),
+  container: required(3, string, 'Name of the container.'),
+  current: required(2, MetricValueStatus, 'Current value of the metric.'),
+  name: required(1, string, 'Name of the resource, such as cpu.'),
 });
 export type ContainerResourceMetricStatus = Static<typeof ContainerResourceMetricStatus>;
 
 export const ExternalMetricStatus = object('io.k8s.api.autoscaling.v2.ExternalMetricStatus', {
-  current: required(MetricValueStatus, 'Current value of the metric.'),
-  metric: required(MetricIdentifier, 'Name and selector of the metric.'),
+  current: required(2, MetricValueStatus, 'Current value of the metric.'),
+  metric: required(1, MetricIdentifier, 'Name and selector of the metric.'),
 });
 export type ExternalMetricStatus = Static<typeof ExternalMetricStatus>;
 
 export const ObjectMetricStatus = object('io.k8s.api.autoscaling.v2.ObjectMetricStatus', {
-  current: required(MetricValueStatus, 'Current value of the metric.'),
-  describedObject: required(CrossVersionObjectReference, 'The object that the metric describes.'),
-  metric: required(MetricIdentifier, 'Name and selector of the metric.'),
+  current: required(2, MetricValueStatus, 'Current value of the metric.'),
+  describedObject: required(3, CrossVersionObjectReference, 'The object that the metric describes.'),
+  metric: required(1, MetricIdentifier, 'Name and selector of the metric.'),
 });
 export type ObjectMetricStatus = Static<typeof ObjectMetricStatus>;
 
 export const PodsMetricStatus = object('io.k8s.api.autoscaling.v2.PodsMetricStatus', {
-  current: required(MetricValueStatus, 'Current value of the metric.'),
-  metric: required(MetricIdentifier, 'Name and selector of the metric.'),
+  current: required(2, MetricValueStatus, 'Current value of the metric.'),
+  metric: required(1, MetricIdentifier, 'Name and selector of the metric.'),
 });
 export type PodsMetricStatus = Static<typeof PodsMetricStatus>;
 
 export const ResourceMetricStatus = object('io.k8s.api.autoscaling.v2.ResourceMetricStatus', {
-  current: required(MetricValueStatus, 'Current value of the metric.'),
-  name: required(string, 'Name of the resource, such as cpu.'),
+  current: required(2, MetricValueStatus, 'Current value of the metric.'),
+  name: required(1, string, 'Name of the resource, such as cpu.'),
 });
 export type ResourceMetricStatus = Static<typeof ResourceMetricStatus>;
 
 export const MetricStatus = object('io.k8s.api.autoscaling.v2.MetricStatus', {
-  containerResource: optional(ContainerResourceMetricStatus, 'Resource usage of one container in each pod.'),
-  external: optional(ExternalMetricStatus, 'Metric that does not belong to an object of the cluster.'),
-  object: optional(ObjectMetricStatus, 'Metric of one object of the cluster.'),
-  pods: optional(PodsMetricStatus, 'Metric of each pod.'),
-  resource: optional(ResourceMetricStatus, 'Resource usage of the pods.'),
-  type: required(string, 'Source of the metric: ContainerResource, External, Object, Pods or Resource.'),
+  containerResource: optional(7, ContainerResourceMetricStatus, 'Resource usage of one container in each pod.'),
+  external: optional(5, ExternalMetricStatus, 'Metric that does not belong to an object of the cluster.'),
+  object: optional(2, ObjectMetricStatus, 'Metric of one object of the cluster.'),
+  pods: optional(3, PodsMetricStatus, 'Metric of each pod.'),
+  resource: optional(4, ResourceMetricStatus, 'Resource usage of the pods.'),
+  type: required(1, string, 'Source of the metric: ContainerResource, External, Object, Pods or Resource.'),
 });
 export type MetricStatus = Static<typeof MetricStatus>;
 
 export const HorizontalPodAutoscalerStatus = object('io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus', {
   conditions: optional(
+    6,
     list(HorizontalPodAutoscalerCondition, {
       listType: 'map',
       mapKeys: ['type'],
@@ -186,11 +191,11 @@ export const HorizontalPodAutoscalerStatus = object('io.k8s.api.autoscaling.v2.H
     }),
     'Current conditions of the autoscaler, such as AbleToScale and ScalingLimited.',
   ),
-  currentMetrics: optional(list(MetricStatus, { listType: 'atomic' }), 'Most recent values of the metrics.'),
-  currentReplicas: optional(int32, 'Current number of pods.'),
-  desiredReplicas: required(int32, 'Number of pods that the autoscaler last calculated.'),
-  lastScaleTime: pointer(time, 'Time at which the autoscaler last changed the number of pods.'),
-  observedGeneration: pointer(int64, 'Generation of the spec that this status is based on.'),
+  currentMetrics: optional(5, list(MetricStatus, { listType: 'atomic' }), 'Most recent values of the metrics.'),
+  currentReplicas: optional(3, int32, 'Current number of pods.'),
+  desiredReplicas: required(4, int32, 'Number of pods that the autoscaler last calculated.'),
+  lastScaleTime: pointer(2, time, 'Time at which the autoscaler last changed the number of pods.'),
+  observedGeneration: pointer(1, int64, 'Generation of the spec that this status is based on.'),
 });
 export type HorizontalPodAutoscalerStatus = Static<typeof HorizontalPodAutoscalerStatus>;
 
@@ -198,8 +203,8 @@ export const HorizontalPodAutoscaler = object(
   'io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler',
   {
     ...objectFields,
-    spec: required(HorizontalPodAutoscalerSpec, 'Desired state of the object.'),
-    status: optional(HorizontalPodAutoscalerStatus, 'Most recently observed state of the object.'),
+    spec: required(2, HorizontalPodAutoscalerSpec, 'Desired state of the object.'),
+    status: optional(3, HorizontalPodAutoscalerStatus, 'Most recently observed state of the object.'),
   },
   { doc: 'Scales a workload automatically, depending on metrics such as CPU usage.' },
 );
@@ -208,9 +213,9 @@ export type HorizontalPodAutoscaler = Static<typeof HorizontalPodAutoscaler>;
 export const AutoscalingV1CrossVersionObjectReference = object(
   'io.k8s.api.autoscaling.v1.CrossVersionObjectReference',
   {
-    apiVersion: optional(string, 'API group and version of the object.'),
-    kind: required(string, 'Kind of the object.'),
-    name: required(string, 'Name of the object.'),
+    apiVersion: optional(3, string, 'API group and version of the object.'),
+    kind: required(1, string, 'Kind of the object.'),
+    name: required(2, string, 'Name of the object.'),
   },
   { mapType: 'atomic' },
 );
@@ -219,10 +224,11 @@ export type AutoscalingV1CrossVersionObjectReference = Static<typeof Autoscaling
 export const AutoscalingV1HorizontalPodAutoscalerSpec = object(
   'io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerSpec',
   {
-    maxReplicas: required(int32, 'Maximum number of pods.'),
-    minReplicas: pointer(int32, 'Minimum number of pods. Defaults to 1.'),
-    scaleTargetRef: required(AutoscalingV1CrossVersionObjectReference, 'Workload to scale.'),
+    maxReplicas: required(3, int32, 'Maximum number of pods.'),
+    minReplicas: pointer(2, int32, 'Minimum number of pods. Defaults to 1.'),
+    scaleTargetRef: required(1, AutoscalingV1CrossVersionObjectReference, 'Workload to scale.'),
     targetCPUUtilizationPercentage: pointer(
+      4,
       int32,
       'Target for the average CPU usage of the pods, as a percentage of their requests.',
     ),
@@ -234,13 +240,14 @@ export const AutoscalingV1HorizontalPodAutoscalerStatus = object(
   'io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerStatus',
   {
     currentCPUUtilizationPercentage: pointer(
+      5,
       int32,
       'Current average CPU usage of the pods, as a percentage of their requests.',
     ),
-    currentReplicas: required(int32, 'Current number of pods.'),
-    desiredReplicas: required(int32, 'Number of pods that the autoscaler last calculated.'),
-    lastScaleTime: pointer(time, 'Time at which the autoscaler last changed the number of pods.'),
-    observedGeneration: pointer(int64, 'Generation of the spec that this status is based on.'),
+    currentReplicas: required(3, int32, 'Current number of pods.'),
+    desiredReplicas: required(4, int32, 'Number of pods that the autoscaler last calculated.'),
+    lastScaleTime: pointer(2, time, 'Time at which the autoscaler last changed the number of pods.'),
+    observedGeneration: pointer(1, int64, 'Generation of the spec that this status is based on.'),
   },
 );
 export type AutoscalingV1HorizontalPodAutoscalerStatus = Static<typeof AutoscalingV1HorizontalPodAutoscalerStatus>;
@@ -249,21 +256,21 @@ export const AutoscalingV1HorizontalPodAutoscaler = object(
   'io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler',
   {
     ...objectFields,
-    spec: required(AutoscalingV1HorizontalPodAutoscalerSpec, 'Desired state of the object.'),
-    status: optional(AutoscalingV1HorizontalPodAutoscalerStatus, 'Most recently observed state of the object.'),
+    spec: required(2, AutoscalingV1HorizontalPodAutoscalerSpec, 'Desired state of the object.'),
+    status: optional(3, AutoscalingV1HorizontalPodAutoscalerStatus, 'Most recently observed state of the object.'),
   },
   { doc: 'Scales a workload automatically, depending on metrics such as CPU usage.' },
 );
 export type AutoscalingV1HorizontalPodAutoscaler = Static<typeof AutoscalingV1HorizontalPodAutoscaler>;
 
 export const ScaleSpec = object('io.k8s.api.autoscaling.v1.ScaleSpec', {
-  replicas: optional(int32, 'Desired number of pods.'),
+  replicas: optional(1, int32, 'Desired number of pods.'),
 });
 export type ScaleSpec = Static<typeof ScaleSpec>;
 
 export const ScaleStatus = object('io.k8s.api.autoscaling.v1.ScaleStatus', {
-  replicas: required(int32, 'Current number of pods.'),
-  selector: optional(string, 'Label selector of the pods, as text.'),
+  replicas: required(1, int32, 'Current number of pods.'),
+  selector: optional(2, string, 'Label selector of the pods, as text.'),
 });
 export type ScaleStatus = Static<typeof ScaleStatus>;
 
@@ -271,8 +278,8 @@ export const Scale = object(
   'io.k8s.api.autoscaling.v1.Scale',
   {
     ...objectFields,
-    spec: stored(ScaleSpec, 'Desired size of the workload.'),
-    status: optional(ScaleStatus, 'Current size of the workload.'),
+    spec: stored(2, ScaleSpec, 'Desired size of the workload.'),
+    status: optional(3, ScaleStatus, 'Current size of the workload.'),
   },
   { doc: 'The number of pods of a workload.' },
 );

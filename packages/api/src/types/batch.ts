@@ -29,12 +29,13 @@ import { ObjectReference } from './core/references.ts';
 export const PodFailurePolicyOnExitCodesRequirement = object(
   'io.k8s.api.batch.v1.PodFailurePolicyOnExitCodesRequirement',
   {
-    containerName: pointer(string, 'Name of the container that the rule applies to. Defaults to all containers.'),
+    containerName: pointer(1, string, 'Name of the container that the rule applies to. Defaults to all containers.'),
     operator: required(
+      2,
       PodFailurePolicyOnExitCodesOperator,
       'Whether the exit code must be one of the values (In) or must not (NotIn).',
     ),
-    values: required(list(int32, { listType: 'set' }), 'Exit codes in ascending order.'),
+    values: required(3, list(int32, { listType: 'set' }), 'Exit codes in ascending order.'),
   },
 );
 export type PodFailurePolicyOnExitCodesRequirement = Static<typeof PodFailurePolicyOnExitCodesRequirement>;
@@ -42,19 +43,25 @@ export type PodFailurePolicyOnExitCodesRequirement = Static<typeof PodFailurePol
 export const PodFailurePolicyOnPodConditionsPattern = object(
   'io.k8s.api.batch.v1.PodFailurePolicyOnPodConditionsPattern',
   {
-    status: alwaysWritten(string, 'Required status of the condition. Defaults to True.'),
-    type: required(string, 'Type of the condition.'),
+    status: alwaysWritten(2, string, 'Required status of the condition. Defaults to True.'),
+    type: required(1, string, 'Type of the condition.'),
   },
 );
 export type PodFailurePolicyOnPodConditionsPattern = Static<typeof PodFailurePolicyOnPodConditionsPattern>;
 
 export const PodFailurePolicyRule = object('io.k8s.api.batch.v1.PodFailurePolicyRule', {
   action: required(
+    1,
     PodFailurePolicyAction,
     'What to do when the rule matches: FailJob, FailIndex, Ignore (do not count the failure) or Count.',
   ),
-  onExitCodes: optional(PodFailurePolicyOnExitCodesRequirement, 'Matches pods by the exit codes of their containers.'),
+  onExitCodes: optional(
+    2,
+    PodFailurePolicyOnExitCodesRequirement,
+    'Matches pods by the exit codes of their containers.',
+  ),
   onPodConditions: optional(
+    3,
     list(PodFailurePolicyOnPodConditionsPattern, { listType: 'atomic' }),
     'Matches pods by their conditions.',
   ),
@@ -63,6 +70,7 @@ export type PodFailurePolicyRule = Static<typeof PodFailurePolicyRule>;
 
 export const PodFailurePolicy = object('io.k8s.api.batch.v1.PodFailurePolicy', {
   rules: required(
+    1,
     list(PodFailurePolicyRule, { listType: 'atomic' }),
     'Rules, which are evaluated in order. The first one that matches is applied.',
   ),
@@ -70,13 +78,14 @@ export const PodFailurePolicy = object('io.k8s.api.batch.v1.PodFailurePolicy', {
 export type PodFailurePolicy = Static<typeof PodFailurePolicy>;
 
 export const SuccessPolicyRule = object('io.k8s.api.batch.v1.SuccessPolicyRule', {
-  succeededCount: pointer(int32, 'Number of indexes that must succeed.'),
-  succeededIndexes: pointer(string, 'Indexes that must succeed, such as 0,2-4.'),
+  succeededCount: pointer(2, int32, 'Number of indexes that must succeed.'),
+  succeededIndexes: pointer(1, string, 'Indexes that must succeed, such as 0,2-4.'),
 });
 export type SuccessPolicyRule = Static<typeof SuccessPolicyRule>;
 
 export const SuccessPolicy = object('io.k8s.api.batch.v1.SuccessPolicy', {
   rules: required(
+    1,
     list(SuccessPolicyRule, { listType: 'atomic' }),
     'Rules, of which at least one must be met for the Job to succeed.',
   ),
@@ -85,42 +94,54 @@ export type SuccessPolicy = Static<typeof SuccessPolicy>;
 
 export const JobSpec = object('io.k8s.api.batch.v1.JobSpec', {
   activeDeadlineSeconds: pointer(
+    3,
     int64,
     'Time in seconds that the Job may run. After that, its pods are stopped and it is marked as failed.',
   ),
-  backoffLimit: pointer(int32, 'Number of retries before the Job is marked as failed. Defaults to 6.'),
+  backoffLimit: pointer(7, int32, 'Number of retries before the Job is marked as failed. Defaults to 6.'),
   backoffLimitPerIndex: pointer(
+    12,
     int32,
     'Number of retries for each index before the index is marked as failed. Only for Indexed Jobs.',
   ),
   completionMode: pointer(
+    9,
     CompletionMode,
     'How completions are counted: NonIndexed (the default), or Indexed to give each pod its own number.',
   ),
-  completions: pointer(int32, 'Number of pods that must complete successfully.'),
-  managedBy: pointer(string, 'Name of the controller that manages the Job, if it is not the built-in one.'),
-  manualSelector: pointer(boolean, 'Whether you set the selector and labels yourself. Normally, they are generated.'),
+  completions: pointer(2, int32, 'Number of pods that must complete successfully.'),
+  managedBy: pointer(15, string, 'Name of the controller that manages the Job, if it is not the built-in one.'),
+  manualSelector: pointer(
+    5,
+    boolean,
+    'Whether you set the selector and labels yourself. Normally, they are generated.',
+  ),
   maxFailedIndexes: pointer(
+    13,
     int32,
     'Number of indexes that may fail before the Job is marked as failed. Only for Indexed Jobs.',
   ),
-  parallelism: pointer(int32, 'Maximum number of pods that run at the same time. Defaults to 1.'),
+  parallelism: pointer(1, int32, 'Maximum number of pods that run at the same time. Defaults to 1.'),
   podFailurePolicy: optional(
+    11,
     PodFailurePolicy,
     'How to handle failed pods, depending on their exit codes and conditions.',
   ),
   podReplacementPolicy: pointer(
+    14,
     PodReplacementPolicy,
     'When to replace pods: TerminatingOrFailed for as soon as they are terminating, or Failed for when they have failed.',
   ),
-  selector: optional(LabelSelector, 'Selects the pods of the Job. Generated by the server.'),
+  selector: optional(4, LabelSelector, 'Selects the pods of the Job. Generated by the server.'),
   successPolicy: optional(
+    16,
     SuccessPolicy,
     'When an Indexed Job counts as successful before all its indexes have succeeded.',
   ),
-  suspend: pointer(boolean, 'Whether to suspend the Job. Its running pods are then deleted.'),
-  template: required(PodTemplateSpec, 'Template of the pods. Its restartPolicy must be Never or OnFailure.'),
+  suspend: pointer(10, boolean, 'Whether to suspend the Job. Its running pods are then deleted.'),
+  template: required(6, PodTemplateSpec, 'Template of the pods. Its restartPolicy must be Never or OnFailure.'),
   ttlSecondsAfterFinished: pointer(
+    8,
     int32,
     'Time in seconds after which the finished Job is deleted. If not set, it is kept.',
   ),
@@ -128,36 +149,41 @@ export const JobSpec = object('io.k8s.api.batch.v1.JobSpec', {
 export type JobSpec = Static<typeof JobSpec>;
 
 export const JobCondition = object('io.k8s.api.batch.v1.JobCondition', {
-  lastProbeTime: optional(time, 'Time of the last check of the condition.'),
-  lastTransitionTime: optional(time, "Time of the last change of the condition's status."),
-  message: optional(string, 'Human-readable details about the last change.'),
-  reason: optional(string, 'Machine-readable reason for the last change, in CamelCase.'),
-  status: required(string, 'Status of the condition: True, False or Unknown.'),
-  type: required(string, 'Type of the condition: Complete, Failed, Suspended, FailureTarget or SuccessCriteriaMet.'),
+  lastProbeTime: optional(3, time, 'Time of the last check of the condition.'),
+  lastTransitionTime: optional(4, time, "Time of the last change of the condition's status."),
+  message: optional(6, string, 'Human-readable details about the last change.'),
+  reason: optional(5, string, 'Machine-readable reason for the last change, in CamelCase.'),
+  status: required(2, string, 'Status of the condition: True, False or Unknown.'),
+  type: required(1, string, 'Type of the condition: Complete, Failed, Suspended, FailureTarget or SuccessCriteriaMet.'),
 });
 export type JobCondition = Static<typeof JobCondition>;
 
 export const UncountedTerminatedPods = object('io.k8s.api.batch.v1.UncountedTerminatedPods', {
-  failed: optional(list(string, { listType: 'set' }), 'UIDs of failed pods.'),
-  succeeded: optional(list(string, { listType: 'set' }), 'UIDs of pods that succeeded.'),
+  failed: optional(2, list(string, { listType: 'set' }), 'UIDs of failed pods.'),
+  succeeded: optional(1, list(string, { listType: 'set' }), 'UIDs of pods that succeeded.'),
 });
 export type UncountedTerminatedPods = Static<typeof UncountedTerminatedPods>;
 
 export const JobStatus = object('io.k8s.api.batch.v1.JobStatus', {
-  active: optional(int32, 'Number of pods that are pending or running.'),
-  completedIndexes: optional(string, 'Indexes that succeeded, such as 0,2-4.'),
-  completionTime: pointer(time, 'Time at which the Job completed successfully.'),
+  active: optional(4, int32, 'Number of pods that are pending or running.'),
+  completedIndexes: optional(7, string, 'Indexes that succeeded, such as 0,2-4.'),
+  completionTime: pointer(3, time, 'Time at which the Job completed successfully.'),
   conditions: optional(
+    1,
     list(JobCondition, { listType: 'atomic', patchStrategy: 'merge', patchMergeKey: 'type' }),
     'Current conditions of the Job, such as Complete, Failed and Suspended.',
   ),
-  failed: optional(int32, 'Number of pods that failed.'),
-  failedIndexes: pointer(string, 'Indexes that failed, such as 0,2-4.'),
-  ready: pointer(int32, 'Number of active pods that are ready.'),
-  startTime: pointer(time, 'Time at which the Job was started.'),
-  succeeded: optional(int32, 'Number of pods that succeeded.'),
-  terminating: pointer(int32, 'Number of pods that are terminating.'),
-  uncountedTerminatedPods: optional(UncountedTerminatedPods, 'Finished pods that are not included in the numbers yet.'),
+  failed: optional(6, int32, 'Number of pods that failed.'),
+  failedIndexes: pointer(10, string, 'Indexes that failed, such as 0,2-4.'),
+  ready: pointer(9, int32, 'Number of active pods that are ready.'),
+  startTime: pointer(2, time, 'Time at which the Job was started.'),
+  succeeded: optional(5, int32, 'Number of pods that succeeded.'),
+  terminating: pointer(11, int32, 'Number of pods that are terminating.'),
+  uncountedTerminatedPods: optional(
+    8,
+    UncountedTerminatedPods,
+    'Finished pods that are not included in the numbers yet.',
+  ),
 });
 export type JobStatus = Static<typeof JobStatus>;
 
@@ -165,8 +191,8 @@ export const Job = object(
   'io.k8s.api.batch.v1.Job',
   {
     ...objectFields,
-    spec: stored(JobSpec, 'Desired state of the object.'),
-    status: optional(JobStatus, 'Most recently observed state of the object.'),
+    spec: stored(2, JobSpec, 'Desired state of the object.'),
+    status: optional(3, JobStatus, 'Most recently observed state of the object.'),
   },
   { doc: 'Runs pods until a number of them have completed successfully.' },
 );
@@ -174,25 +200,28 @@ export type Job = Static<typeof Job>;
 
 export const JobTemplateSpec = object('io.k8s.api.batch.v1.JobTemplateSpec', {
   metadata: templateMetadata('Metadata of the Jobs that are created, such as labels and annotations.'),
-  spec: stored(JobSpec, 'Desired state of the Jobs that are created.'),
+  spec: stored(2, JobSpec, 'Desired state of the Jobs that are created.'),
 });
 export type JobTemplateSpec = Static<typeof JobTemplateSpec>;
 
 export const CronJobSpec = object('io.k8s.api.batch.v1.CronJobSpec', {
   concurrencyPolicy: optional(
+    3,
     ConcurrencyPolicy,
     'What to do when the previous Job is still running: Allow (the default) to run both, Forbid to skip the new one, or Replace to stop the previous one.',
   ),
-  failedJobsHistoryLimit: pointer(int32, 'Number of failed Jobs to keep. Defaults to 1.'),
-  jobTemplate: required(JobTemplateSpec, 'Template of the Jobs.'),
-  schedule: required(string, 'Schedule in cron format: minute, hour, day of the month, month and day of the week.'),
+  failedJobsHistoryLimit: pointer(7, int32, 'Number of failed Jobs to keep. Defaults to 1.'),
+  jobTemplate: required(5, JobTemplateSpec, 'Template of the Jobs.'),
+  schedule: required(1, string, 'Schedule in cron format: minute, hour, day of the month, month and day of the week.'),
   startingDeadlineSeconds: pointer(
+    2,
     int64,
     'Time in seconds after the scheduled time within which a Job can still be started. Later, it is skipped.',
   ),
-  successfulJobsHistoryLimit: pointer(int32, 'Number of successful Jobs to keep. Defaults to 3.'),
-  suspend: pointer(boolean, 'Whether to suspend the schedule. Running Jobs are not affected.'),
+  successfulJobsHistoryLimit: pointer(6, int32, 'Number of successful Jobs to keep. Defaults to 3.'),
+  suspend: pointer(4, boolean, 'Whether to suspend the schedule. Running Jobs are not affected.'),
   timeZone: pointer(
+    8,
     string,
     'Time zone of the schedule, such as Europe/Vienna. Defaults to the time zone of the controller manager.',
   ),
@@ -200,9 +229,9 @@ export const CronJobSpec = object('io.k8s.api.batch.v1.CronJobSpec', {
 export type CronJobSpec = Static<typeof CronJobSpec>;
 
 export const CronJobStatus = object('io.k8s.api.batch.v1.CronJobStatus', {
-  active: optional(list(ObjectReference, { listType: 'atomic' }), 'Jobs that are running.'),
-  lastScheduleTime: pointer(time, 'Time at which a Job was last started.'),
-  lastSuccessfulTime: pointer(time, 'Time at which a Job last completed successfully.'),
+  active: optional(1, list(ObjectReference, { listType: 'atomic' }), 'Jobs that are running.'),
+  lastScheduleTime: pointer(4, time, 'Time at which a Job was last started.'),
+  lastSuccessfulTime: pointer(5, time, 'Time at which a Job last completed successfully.'),
 });
 export type CronJobStatus = Static<typeof CronJobStatus>;
 
@@ -210,8 +239,8 @@ export const CronJob = object(
   'io.k8s.api.batch.v1.CronJob',
   {
     ...objectFields,
-    spec: required(CronJobSpec, 'Desired state of the object.'),
-    status: optional(CronJobStatus, 'Most recently observed state of the object.'),
+    spec: required(2, CronJobSpec, 'Desired state of the object.'),
+    status: optional(3, CronJobStatus, 'Most recently observed state of the object.'),
   },
   { doc: 'Creates Jobs on a schedule.' },
 );

@@ -16,18 +16,21 @@ export const PriorityClass = object(
   'io.k8s.api.scheduling.v1.PriorityClass',
   {
     apiVersion: optional(string, 'API group and version of this object.'),
-    description: optional(string, 'Human-readable description of when to use this class.'),
+    description: optional(4, string, 'Human-readable description of when to use this class.'),
     globalDefault: optional(
+      3,
       boolean,
       'Whether this class is used for pods that do not specify one. Only one class can be the default.',
     ),
     kind: optional(string, 'Kind of this object.'),
-    metadata: stored(ObjectMeta, 'Standard metadata, such as name, labels and annotations.'),
+    metadata: stored(1, ObjectMeta, 'Standard metadata, such as name, labels and annotations.'),
     preemptionPolicy: pointer(
+      5,
       PreemptionPolicy,
       'Whether pods of this class can preempt pods with lower priority: PreemptLowerPriority (the default) or Never. It cannot be changed.',
     ),
     value: alwaysWritten(
+      2,
       int32,
       'Priority of the pods of this class. Pods with a higher value are scheduled first. It cannot be changed.',
     ),

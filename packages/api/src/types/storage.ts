@@ -21,8 +21,8 @@ import { PersistentVolumeReclaimPolicy, VolumeBindingMode } from './enums.ts';
 import { PersistentVolumeSpec } from './core/persistent-volume.ts';
 
 export const TopologySelectorLabelRequirement = object('io.k8s.api.core.v1.TopologySelectorLabelRequirement', {
-  key: required(string, 'Label key that the requirement applies to.'),
-  values: required(list(string, { listType: 'atomic' }), 'Values, of which one must match.'),
+  key: required(1, string, 'Label key that the requirement applies to.'),
+  values: required(2, list(string, { listType: 'atomic' }), 'Values, of which one must match.'),
 });
 export type TopologySelectorLabelRequirement = Static<typeof TopologySelectorLabelRequirement>;
 
@@ -30,6 +30,7 @@ export const TopologySelectorTerm = object(
   'io.k8s.api.core.v1.TopologySelectorTerm',
   {
     matchLabelExpressions: optional(
+      1,
       list(TopologySelectorLabelRequirement, { listType: 'atomic' }),
       'Requirements for the labels of the nodes. All of them must be met.',
     ),
@@ -41,20 +42,23 @@ export type TopologySelectorTerm = Static<typeof TopologySelectorTerm>;
 export const StorageClass = object(
   'io.k8s.api.storage.v1.StorageClass',
   {
-    allowVolumeExpansion: pointer(boolean, 'Whether claims of this class can be resized.'),
+    allowVolumeExpansion: pointer(6, boolean, 'Whether claims of this class can be resized.'),
     allowedTopologies: optional(
+      8,
       list(TopologySelectorTerm, { listType: 'atomic' }),
       'Nodes on which volumes can be provisioned, by their labels.',
     ),
     ...objectFields,
-    mountOptions: optional(list(string, { listType: 'atomic' }), 'Mount options for volumes of this class.'),
-    parameters: optional(map(string), 'Parameters for the provisioner.'),
-    provisioner: required(string, 'Name of the provisioner that creates the volumes. It cannot be changed.'),
+    mountOptions: optional(5, list(string, { listType: 'atomic' }), 'Mount options for volumes of this class.'),
+    parameters: optional(3, map(string), 'Parameters for the provisioner.'),
+    provisioner: required(2, string, 'Name of the provisioner that creates the volumes. It cannot be changed.'),
     reclaimPolicy: pointer(
+      4,
       PersistentVolumeReclaimPolicy,
       'What to do with a volume when its claim is deleted: Delete (the default) or Retain.',
     ),
     volumeBindingMode: pointer(
+      7,
       VolumeBindingMode,
       'When to provision and bind volumes: Immediate (the default), or WaitForFirstConsumer for when a pod uses the claim.',
     ),
@@ -76,47 +80,56 @@ export function isDefaultStorageClass({ metadata }: StorageClass): boolean {
 }
 
 export const StorageTokenRequest = object('io.k8s.api.storage.v1.TokenRequest', {
-  audience: required(string, 'Audience of the token.'),
-  expirationSeconds: pointer(int64, 'Lifetime of the token in seconds.'),
+  audience: required(1, string, 'Audience of the token.'),
+  expirationSeconds: pointer(2, int64, 'Lifetime of the token in seconds.'),
 });
 export type StorageTokenRequest = Static<typeof StorageTokenRequest>;
 
 export const CSIDriverSpec = object('io.k8s.api.storage.v1.CSIDriverSpec', {
   attachRequired: pointer(
+    1,
     boolean,
     'Whether volumes must be attached to a node before they are mounted. It cannot be changed.',
   ),
   fsGroupPolicy: pointer(
+    5,
     string,
     'When Kubernetes changes the owner and permissions of files in a volume: ReadWriteOnceWithFSType (the default), File or None.',
   ),
   nodeAllocatableUpdatePeriodSeconds: pointer(
+    9,
     int64,
     'Interval in seconds between updates of the number of volumes that can be attached to a node.',
   ),
-  podInfoOnMount: pointer(boolean, 'Whether the driver receives information about the pod when it mounts a volume.'),
+  podInfoOnMount: pointer(2, boolean, 'Whether the driver receives information about the pod when it mounts a volume.'),
   preventPodSchedulingIfMissing: pointer(
+    11,
     boolean,
     'Whether pods with volumes of this driver can only be scheduled to nodes that run the driver.',
   ),
   requiresRepublish: pointer(
+    7,
     boolean,
     'Whether the driver is called periodically for mounted volumes, for example to renew credentials.',
   ),
-  seLinuxMount: pointer(boolean, 'Whether the driver supports mounting volumes with an SELinux context.'),
+  seLinuxMount: pointer(8, boolean, 'Whether the driver supports mounting volumes with an SELinux context.'),
   serviceAccountTokenInSecrets: pointer(
+    10,
     boolean,
     'Whether the driver receives service account tokens in the secrets field instead of the volume context.',
   ),
   storageCapacity: pointer(
+    4,
     boolean,
     'Whether the driver publishes its available capacity, which the scheduler then takes into account.',
   ),
   tokenRequests: optional(
+    6,
     list(StorageTokenRequest, { listType: 'atomic' }),
     "Tokens of the pod's service account that the driver needs.",
   ),
   volumeLifecycleModes: optional(
+    3,
     list(string, { listType: 'set' }),
     'Types of volumes that the driver supports: Persistent (the default), Ephemeral or both. It cannot be changed.',
   ),
@@ -127,27 +140,28 @@ export const CSIDriver = object(
   'io.k8s.api.storage.v1.CSIDriver',
   {
     ...objectFields,
-    spec: required(CSIDriverSpec, 'Desired state of the object.'),
+    spec: required(2, CSIDriverSpec, 'Desired state of the object.'),
   },
   { doc: 'Describes a CSI driver and the features that it supports.' },
 );
 export type CSIDriver = Static<typeof CSIDriver>;
 
 export const VolumeNodeResources = object('io.k8s.api.storage.v1.VolumeNodeResources', {
-  count: pointer(int32, 'Maximum number of volumes that can be attached to the node.'),
+  count: pointer(1, int32, 'Maximum number of volumes that can be attached to the node.'),
 });
 export type VolumeNodeResources = Static<typeof VolumeNodeResources>;
 
 export const CSINodeDriver = object('io.k8s.api.storage.v1.CSINodeDriver', {
-  allocatable: optional(VolumeNodeResources, 'Volume resources of the driver on the node.'),
-  name: required(string, 'Name of the CSI driver.'),
-  nodeID: required(string, 'ID of the node, as the driver defines it.'),
-  topologyKeys: optional(list(string, { listType: 'atomic' }), 'Node labels that the driver uses for its topology.'),
+  allocatable: optional(4, VolumeNodeResources, 'Volume resources of the driver on the node.'),
+  name: required(1, string, 'Name of the CSI driver.'),
+  nodeID: required(2, string, 'ID of the node, as the driver defines it.'),
+  topologyKeys: optional(3, list(string, { listType: 'atomic' }), 'Node labels that the driver uses for its topology.'),
 });
 export type CSINodeDriver = Static<typeof CSINodeDriver>;
 
 export const CSINodeSpec = object('io.k8s.api.storage.v1.CSINodeSpec', {
   drivers: required(
+    1,
     list(CSINodeDriver, { listType: 'map', mapKeys: ['name'], patchStrategy: 'merge', patchMergeKey: 'name' }),
     'CSI drivers that run on the node.',
   ),
@@ -158,7 +172,7 @@ export const CSINode = object(
   'io.k8s.api.storage.v1.CSINode',
   {
     ...objectFields,
-    spec: required(CSINodeSpec, 'Desired state of the object.'),
+    spec: required(2, CSINodeSpec, 'Desired state of the object.'),
   },
   { doc: 'The CSI drivers of a node. The object has the same name as the node.' },
 );
@@ -168,15 +182,17 @@ export const CSIStorageCapacity = object(
   'io.k8s.api.storage.v1.CSIStorageCapacity',
   {
     apiVersion: optional(string, 'API group and version of this object.'),
-    capacity: pointer(quantity, 'Available capacity.'),
+    capacity: pointer(4, quantity, 'Available capacity.'),
     kind: optional(string, 'Kind of this object.'),
-    maximumVolumeSize: pointer(quantity, 'Maximum size of a single volume.'),
-    metadata: stored(ObjectMeta, 'Standard metadata, such as name, labels and annotations.'),
+    maximumVolumeSize: pointer(5, quantity, 'Maximum size of a single volume.'),
+    metadata: stored(1, ObjectMeta, 'Standard metadata, such as name, labels and annotations.'),
     nodeTopology: optional(
+      2,
       LabelSelector,
       'Selects the nodes that the capacity is available for. It cannot be changed.',
     ),
     storageClassName: required(
+      3,
       string,
       'Name of the StorageClass that the capacity is available for. It cannot be changed.',
     ),
@@ -187,32 +203,33 @@ export type CSIStorageCapacity = Static<typeof CSIStorageCapacity>;
 
 export const VolumeAttachmentSource = object('io.k8s.api.storage.v1.VolumeAttachmentSource', {
   inlineVolumeSpec: optional(
+    2,
     PersistentVolumeSpec,
     'Specification of a volume that has no PersistentVolume. Cannot be used together with persistentVolumeName.',
   ),
-  persistentVolumeName: pointer(string, 'Name of the PersistentVolume.'),
+  persistentVolumeName: pointer(1, string, 'Name of the PersistentVolume.'),
 });
 export type VolumeAttachmentSource = Static<typeof VolumeAttachmentSource>;
 
 export const VolumeAttachmentSpec = object('io.k8s.api.storage.v1.VolumeAttachmentSpec', {
-  attacher: required(string, 'Name of the CSI driver that attaches the volume.'),
-  nodeName: required(string, 'Name of the node to attach the volume to.'),
-  source: required(VolumeAttachmentSource, 'Volume to attach.'),
+  attacher: required(1, string, 'Name of the CSI driver that attaches the volume.'),
+  nodeName: required(3, string, 'Name of the node to attach the volume to.'),
+  source: required(2, VolumeAttachmentSource, 'Volume to attach.'),
 });
 export type VolumeAttachmentSpec = Static<typeof VolumeAttachmentSpec>;
 
 export const VolumeError = object('io.k8s.api.storage.v1.VolumeError', {
-  errorCode: pointer(int32, 'gRPC status code of the error.'),
-  message: optional(string, 'Human-readable description of the error.'),
-  time: optional(time, 'Time at which the error occurred.'),
+  errorCode: pointer(3, int32, 'gRPC status code of the error.'),
+  message: optional(2, string, 'Human-readable description of the error.'),
+  time: optional(1, time, 'Time at which the error occurred.'),
 });
 export type VolumeError = Static<typeof VolumeError>;
 
 export const VolumeAttachmentStatus = object('io.k8s.api.storage.v1.VolumeAttachmentStatus', {
-  attachError: optional(VolumeError, 'Last error when attaching the volume.'),
-  attached: required(boolean, 'Whether the volume is attached.'),
-  attachmentMetadata: optional(map(string), 'Information from the CSI driver for mounting the volume.'),
-  detachError: optional(VolumeError, 'Last error when detaching the volume.'),
+  attachError: optional(3, VolumeError, 'Last error when attaching the volume.'),
+  attached: required(1, boolean, 'Whether the volume is attached.'),
+  attachmentMetadata: optional(2, map(string), 'Information from the CSI driver for mounting the volume.'),
+  detachError: optional(4, VolumeError, 'Last error when detaching the volume.'),
 });
 export type VolumeAttachmentStatus = Static<typeof VolumeAttachmentStatus>;
 
@@ -220,8 +237,8 @@ export const VolumeAttachment = object(
   'io.k8s.api.storage.v1.VolumeAttachment',
   {
     ...objectFields,
-    spec: required(VolumeAttachmentSpec, 'Desired state of the object.'),
-    status: optional(VolumeAttachmentStatus, 'Most recently observed state of the object.'),
+    spec: required(2, VolumeAttachmentSpec, 'Desired state of the object.'),
+    status: optional(3, VolumeAttachmentStatus, 'Most recently observed state of the object.'),
   },
   { doc: 'A request to attach a volume to a node.' },
 );
@@ -231,10 +248,14 @@ export const VolumeAttributesClass = object(
   'io.k8s.api.storage.v1.VolumeAttributesClass',
   {
     apiVersion: optional(string, 'API group and version of this object.'),
-    driverName: required(string, 'Name of the CSI driver. It cannot be changed.'),
+    driverName: required(2, string, 'Name of the CSI driver. It cannot be changed.'),
     kind: optional(string, 'Kind of this object.'),
-    metadata: stored(ObjectMeta, 'Standard metadata, such as name, labels and annotations.'),
-    parameters: optional(map(string), 'Volume attributes, as parameters for the CSI driver. They cannot be changed.'),
+    metadata: stored(1, ObjectMeta, 'Standard metadata, such as name, labels and annotations.'),
+    parameters: optional(
+      3,
+      map(string),
+      'Volume attributes, as parameters for the CSI driver. They cannot be changed.',
+    ),
   },
   { doc: 'A class of volume attributes that can be changed while a volume is in use.' },
 );

@@ -1,5 +1,4 @@
-import type { ObjectSchema, Schema } from '@wherry/apimachinery';
-import { protobufFieldNumbers } from './field-numbers.ts';
+import type { Field, ObjectSchema, Schema } from '@wherry/apimachinery';
 
 /** A field of a protobuf message. */
 export interface ProtobufField {
@@ -20,50 +19,55 @@ export interface ProtobufMessage {
   readonly byNumber: ReadonlyMap<number, ProtobufField>;
 }
 
-const messages = new WeakMap<ObjectSchema, Map<string, ProtobufMessage>>();
-const packages = new Map<string, Map<string, string>>();
+type Fields = Record<string, Field>;
+
+const messages = new WeakMap<ObjectSchema, ProtobufMessage>();
 const none: Schema = { type: 'any' };
 
-/** Returns the protobuf message for a schema. Fields without a published number are omitted. */
-export function protobufMessageForSchema(schema: ObjectSchema, id = schema.id): ProtobufMessage {
-  let known = messages.get(schema);
-  if (known === undefined) messages.set(schema, (known = new Map()));
-  let message = known.get(id);
-  if (message === undefined) known.set(id, (message = read(schema, id)));
+/**
+ * Returns the protobuf message for a schema. Fields without a number are omitted.
+ * @throws if two fields have the same number
+ */
+export function protobufMessageForSchema(schema: ObjectSchema): ProtobufMessage {
+  let message = messages.get(schema);
+  if (message === undefined) {
+    message = buildMessage(schema.id, schema.fields);
+    messages.set(schema, message);
+  }
   return message;
 }
 
-function read(schema: ObjectSchema, id: string): ProtobufMessage {
-  const fields: ProtobufField[] = [];
-  for (const part of (lineOf(id) ?? '').split(' ')) {
-    const equals = part.indexOf('=');
-    const number = Number(part.slice(equals + 1));
-    const marked = part.slice(0, equals);
-    if (marked.startsWith('*')) {
-      const inner = `${id.slice(0, id.lastIndexOf('.') + 1)}${marked.slice(1)}`;
-      const inline = protobufMessageForSchema(schema, inner);
-      fields.push({ number, name: inner, inline, schema: none, wrapped: false });
-      continue;
-    }
-    const name = marked.replace('~', '');
-    const field = Object.hasOwn(schema.fields, name) ? schema.fields[name] : undefined;
-    if (field === undefined) continue;
-    fields.push({ number, name, inline: undefined, schema: field.schema, wrapped: name !== marked });
+function buildMessage(id: string, declared: Fields): ProtobufMessage {
+  const fields = [...ownFields(declared), ...inlineMessages(id, declared)].sort((a, b) => a.number - b.number);
+  const byNumber = new Map<number, ProtobufField>();
+  for (const field of fields) {
+    const other = byNumber.get(field.number);
+    if (other !== undefined)
+      throw new Error(`${id}: ${other.name} and ${field.name} both have the number ${field.number}`);
+    byNumber.set(field.number, field);
   }
-  return { fields, byNumber: new Map(fields.map((field) => [field.number, field])) };
+  return { fields, byNumber };
 }
 
-function lineOf(id: string): string | undefined {
-  const dot = id.lastIndexOf('.');
-  const prefix = id.slice(0, dot);
-  let lines = packages.get(prefix);
-  if (lines === undefined) {
-    lines = new Map();
-    for (const line of (protobufFieldNumbers[prefix] ?? '').trim().split('\n')) {
-      const space = line.indexOf(' ');
-      lines.set(space < 0 ? line : line.slice(0, space), space < 0 ? '' : line.slice(space + 1));
-    }
-    packages.set(prefix, lines);
+function* ownFields(declared: Fields): Generator<ProtobufField> {
+  for (const [name, { number, schema, isWrappedList = false }] of Object.entries(declared)) {
+    if (typeof number === 'number') yield { number, name, inline: undefined, schema, wrapped: isWrappedList };
   }
-  return lines.get(id.slice(dot + 1));
+}
+
+/** Returns one field for each inline message. Such a message is in the package of its parent. */
+function* inlineMessages(parentId: string, declared: Fields): Generator<ProtobufField> {
+  const groups = new Map<string, { number: number; fields: Fields }>();
+  for (const [name, field] of Object.entries(declared)) {
+    if (typeof field.number !== 'object') continue;
+    const { message, messageNumber, number } = field.number;
+    const group = groups.get(message) ?? { number: messageNumber, fields: {} };
+    group.fields[name] = { ...field, number };
+    groups.set(message, group);
+  }
+  const packageName = parentId.slice(0, parentId.lastIndexOf('.'));
+  for (const [message, { number, fields }] of groups) {
+    const name = `${packageName}.${message}`;
+    yield { number, name, inline: buildMessage(name, fields), schema: none, wrapped: false };
+  }
 }

@@ -17,79 +17,78 @@ import {
 const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';
 
 export const ListMeta = object(`${meta}.ListMeta`, {
-  continue: optional(string),
-  remainingItemCount: pointer(int64),
-  resourceVersion: optional(string),
-  selfLink: optional(string),
+  continue: optional(3, string),
+  remainingItemCount: pointer(4, int64),
+  resourceVersion: optional(2, string),
+  selfLink: optional(1, string),
 });
 
 const StatusCause = object(`${meta}.StatusCause`, {
-  field: optional(string),
-  message: optional(string),
-  reason: optional(string),
+  field: optional(3, string),
+  message: optional(2, string),
+  reason: optional(1, string),
 });
 
 const StatusDetails = object(`${meta}.StatusDetails`, {
-  causes: optional(list(StatusCause)),
-  group: optional(string),
-  kind: optional(string),
-  name: optional(string),
-  retryAfterSeconds: optional(int32),
-  uid: optional(string),
+  causes: optional(4, list(StatusCause)),
+  group: optional(2, string),
+  kind: optional(3, string),
+  name: optional(1, string),
+  retryAfterSeconds: optional(5, int32),
+  uid: optional(6, string),
 });
 
 const Status = object(`${meta}.Status`, {
-  code: optional(int32),
-  details: optional(StatusDetails),
-  message: optional(string),
-  metadata: optional(ListMeta),
-  reason: optional(string),
-  status: optional(string),
+  code: optional(6, int32),
+  details: optional(5, StatusDetails),
+  message: optional(3, string),
+  metadata: optional(1, ListMeta),
+  reason: optional(4, string),
+  status: optional(2, string),
 });
 
-export const PartialObjectMetadata = object(`${meta}.PartialObjectMetadata`, { metadata: optional(ObjectMeta) });
+export const PartialObjectMetadata = object(`${meta}.PartialObjectMetadata`, { metadata: optional(1, ObjectMeta) });
 
 const GroupVersionForDiscovery = object(`${meta}.GroupVersionForDiscovery`, {
-  groupVersion: required(string),
-  version: required(string),
+  groupVersion: required(1, string),
+  version: required(2, string),
 });
 
 const ServerAddressByClientCIDR = object(`${meta}.ServerAddressByClientCIDR`, {
-  clientCIDR: required(string),
-  serverAddress: required(string),
+  clientCIDR: required(1, string),
+  serverAddress: required(2, string),
 });
 
 const APIGroup = object(`${meta}.APIGroup`, {
-  name: required(string),
-  preferredVersion: optional(GroupVersionForDiscovery),
-  serverAddressByClientCIDRs: optional(list(ServerAddressByClientCIDR)),
-  versions: required(list(GroupVersionForDiscovery)),
+  name: required(1, string),
+  preferredVersion: optional(3, GroupVersionForDiscovery),
+  serverAddressByClientCIDRs: optional(4, list(ServerAddressByClientCIDR)),
+  versions: required(2, list(GroupVersionForDiscovery)),
 });
 
-const APIGroupList = object(`${meta}.APIGroupList`, { groups: required(list(APIGroup)) });
+const APIGroupList = object(`${meta}.APIGroupList`, { groups: required(1, list(APIGroup)) });
 
-/** In protobuf, the list `verbs` is wrapped in a message (see field-numbers.ts). */
 const APIResource = object(`${meta}.APIResource`, {
-  categories: optional(list(string)),
-  group: optional(string),
-  kind: required(string),
-  name: required(string),
-  namespaced: required(boolean),
-  shortNames: optional(list(string)),
-  singularName: required(string),
-  storageVersionHash: optional(string),
-  verbs: required(list(string)),
-  version: optional(string),
+  categories: optional(7, list(string)),
+  group: optional(8, string),
+  kind: required(3, string),
+  name: required(1, string),
+  namespaced: required(2, boolean),
+  shortNames: optional(5, list(string)),
+  singularName: required(6, string),
+  storageVersionHash: optional(10, string),
+  verbs: { ...required(4, list(string)), isWrappedList: true },
+  version: optional(9, string),
 });
 
 const APIResourceList = object(`${meta}.APIResourceList`, {
-  groupVersion: required(string),
-  resources: required(list(APIResource)),
+  groupVersion: required(1, string),
+  resources: required(2, list(APIResource)),
 });
 
 const APIVersions = object(`${meta}.APIVersions`, {
-  serverAddressByClientCIDRs: required(list(ServerAddressByClientCIDR)),
-  versions: required(list(string)),
+  serverAddressByClientCIDRs: required(2, list(ServerAddressByClientCIDR)),
+  versions: required(1, list(string)),
 });
 
 /** The schemas by `apiVersion/kind`. */

@@ -1,9 +1,8 @@
-import { configMaps, pods, resources } from '@wherry/api';
+import { DeleteOptions, Eviction, configMaps, pods, resources } from '@wherry/api';
 import { openApiV3 } from '@wherry/api/openapi';
 import { object, optional, string, type ObjectSchema } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
-import { DeleteOptions, Eviction } from '../../registry/delete-options.ts';
 import { connectOptions } from '../../streaming/connect-options.ts';
 import { configMap, pod, refusal } from '../objects.ts';
 import { examplesOf, problemsOf, warningsOf } from './check-table.ts';

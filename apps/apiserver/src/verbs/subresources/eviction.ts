@@ -1,4 +1,12 @@
-import { isPodReady, isPodTerminal, withCondition, type Pod, type PodDisruptionBudget } from '@wherry/api';
+import {
+  Eviction,
+  type DeleteOptions,
+  isPodReady,
+  isPodTerminal,
+  withCondition,
+  type Pod,
+  type PodDisruptionBudget,
+} from '@wherry/api';
 import {
   badRequest,
   clone,
@@ -15,7 +23,6 @@ import { apiserverUser } from '../../access/identify.ts';
 import { mutate, validate } from '../../admission/chain.ts';
 import type { ServerRegistry } from '../../admission/plugin.ts';
 import { parseBody } from '../../encoding/body.ts';
-import { Eviction, type DeleteOptions } from '../../registry/delete-options.ts';
 import { groupResource, ensureNamespaceMatches, formatMetaTime } from '../../registry/object-meta.ts';
 import { findServed } from '../../registry/registry.ts';
 import { cacheKey, type Served } from '../../registry/served.ts';
@@ -38,8 +45,8 @@ export async function evict(context: RequestContext, registry: ServerRegistry, s
   const apiVersion = isOld ? 'policy/v1beta1' : 'policy/v1';
   const sent = decodeAs(context, Eviction, { kind: 'Eviction', apiVersion }, value) as Eviction;
   const { name, namespace } = context.info;
-  if (sent.metadata !== undefined) ensureNamespaceMatches(served, sent.metadata, namespace);
-  if (sent.metadata?.name !== name) throw badRequest('name in URL does not match name in Eviction object');
+  ensureNamespaceMatches(served, sent.metadata, namespace);
+  if (sent.metadata.name !== name) throw badRequest('name in URL does not match name in Eviction object');
   checkOptions(sent, name);
   const options: DeleteOptions = { ...sent.deleteOptions, ...(isDryRun(context) ? { dryRun: ['All'] } : {}) };
   const eviction = { context, registry, served, key: cacheKey(served, namespace, name), options };

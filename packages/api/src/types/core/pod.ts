@@ -24,21 +24,24 @@ import { PodSecurityContext } from './security-context.ts';
 import { Volume } from './volume.ts';
 
 export const PodDNSConfigOption = object('io.k8s.api.core.v1.PodDNSConfigOption', {
-  name: optional(string, 'Name of the resolver option.'),
-  value: pointer(string, 'Value of the resolver option.'),
+  name: optional(1, string, 'Name of the resolver option.'),
+  value: pointer(2, string, 'Value of the resolver option.'),
 });
 export type PodDNSConfigOption = Static<typeof PodDNSConfigOption>;
 
 export const PodDNSConfig = object('io.k8s.api.core.v1.PodDNSConfig', {
   nameservers: optional(
+    1,
     list(string, { listType: 'atomic' }),
     'IP addresses of DNS servers, in addition to those from dnsPolicy.',
   ),
   options: optional(
+    3,
     list(PodDNSConfigOption, { listType: 'atomic' }),
     'Resolver options, in addition to those from dnsPolicy.',
   ),
   searches: optional(
+    2,
     list(string, { listType: 'atomic' }),
     'Search domains for host names, in addition to those from dnsPolicy.',
   ),
@@ -46,25 +49,26 @@ export const PodDNSConfig = object('io.k8s.api.core.v1.PodDNSConfig', {
 export type PodDNSConfig = Static<typeof PodDNSConfig>;
 
 export const HostAlias = object('io.k8s.api.core.v1.HostAlias', {
-  hostnames: optional(list(string, { listType: 'atomic' }), 'Host names for the IP address.'),
-  ip: required(string, 'IP address of the entry.'),
+  hostnames: optional(2, list(string, { listType: 'atomic' }), 'Host names for the IP address.'),
+  ip: required(1, string, 'IP address of the entry.'),
 });
 export type HostAlias = Static<typeof HostAlias>;
 
 export const PodOS = object('io.k8s.api.core.v1.PodOS', {
-  name: required(string, 'Name of the operating system: linux or windows.'),
+  name: required(1, string, 'Name of the operating system: linux or windows.'),
 });
 export type PodOS = Static<typeof PodOS>;
 
 export const PodReadinessGate = object('io.k8s.api.core.v1.PodReadinessGate', {
-  conditionType: required(string, 'Type of a condition in the status of the pod.'),
+  conditionType: required(1, string, 'Type of a condition in the status of the pod.'),
 });
 export type PodReadinessGate = Static<typeof PodReadinessGate>;
 
 export const PodResourceClaim = object('io.k8s.api.core.v1.PodResourceClaim', {
-  name: required(string, 'Name by which containers refer to the claim.'),
-  resourceClaimName: pointer(string, 'Name of an existing ResourceClaim in the namespace of the pod.'),
+  name: required(1, string, 'Name by which containers refer to the claim.'),
+  resourceClaimName: pointer(3, string, 'Name of an existing ResourceClaim in the namespace of the pod.'),
   resourceClaimTemplateName: pointer(
+    4,
     string,
     'Name of the ResourceClaimTemplate from which a claim for this pod is created.',
   ),
@@ -75,67 +79,88 @@ export const PodSpec = object(
   'io.k8s.api.core.v1.PodSpec',
   {
     activeDeadlineSeconds: pointer(
+      5,
       int64,
       'Time in seconds that the pod may be active on a node, counted from its start. After that, it is stopped and marked as failed.',
     ),
-    affinity: optional(Affinity, 'Scheduling constraints: node affinity, pod affinity and pod anti-affinity.'),
-    automountServiceAccountToken: pointer(boolean, 'Whether to mount a service account token into the containers.'),
+    affinity: optional(18, Affinity, 'Scheduling constraints: node affinity, pod affinity and pod anti-affinity.'),
+    automountServiceAccountToken: pointer(21, boolean, 'Whether to mount a service account token into the containers.'),
     containers: required(
+      2,
       list(Container, { listType: 'map', mapKeys: ['name'], patchStrategy: 'merge', patchMergeKey: 'name' }),
       'Containers of the pod. There must be at least one. Containers cannot be added or removed later.',
     ),
-    dnsConfig: optional(PodDNSConfig, 'DNS settings, which are merged with the settings that follow from dnsPolicy.'),
+    dnsConfig: optional(
+      26,
+      PodDNSConfig,
+      'DNS settings, which are merged with the settings that follow from dnsPolicy.',
+    ),
     dnsPolicy: optional(
+      6,
       DNSPolicy,
       'DNS policy of the pod: ClusterFirst (the default), ClusterFirstWithHostNet, Default (as on the node) or None.',
     ),
     enableServiceLinks: pointer(
+      30,
       boolean,
       'Whether to add environment variables for the Services of the namespace. Defaults to true.',
     ),
     ephemeralContainers: optional(
+      34,
       list(EphemeralContainer, { listType: 'map', mapKeys: ['name'], patchStrategy: 'merge', patchMergeKey: 'name' }),
       'Containers that were added to the running pod for debugging, for example with "kubectl debug".',
     ),
     hostAliases: optional(
+      23,
       list(HostAlias, { listType: 'map', mapKeys: ['ip'], patchStrategy: 'merge', patchMergeKey: 'ip' }),
       'Additional entries for /etc/hosts in the pod.',
     ),
-    hostIPC: optional(boolean, 'Use the IPC namespace of the node.'),
-    hostNetwork: optional(boolean, 'Use the network namespace of the node.'),
-    hostPID: optional(boolean, 'Use the process ID namespace of the node.'),
-    hostUsers: pointer(boolean, 'Use the user namespace of the node. Defaults to true.'),
-    hostname: optional(string, 'Hostname of the pod. Defaults to the name of the pod.'),
-    hostnameOverride: pointer(string, 'Hostname inside the pod. Overrides hostname, subdomain and setHostnameAsFQDN.'),
+    hostIPC: optional(13, boolean, 'Use the IPC namespace of the node.'),
+    hostNetwork: optional(11, boolean, 'Use the network namespace of the node.'),
+    hostPID: optional(12, boolean, 'Use the process ID namespace of the node.'),
+    hostUsers: pointer(37, boolean, 'Use the user namespace of the node. Defaults to true.'),
+    hostname: optional(16, string, 'Hostname of the pod. Defaults to the name of the pod.'),
+    hostnameOverride: pointer(
+      41,
+      string,
+      'Hostname inside the pod. Overrides hostname, subdomain and setHostnameAsFQDN.',
+    ),
     imagePullSecrets: optional(
+      15,
       list(LocalObjectReference, { listType: 'map', mapKeys: ['name'], patchStrategy: 'merge', patchMergeKey: 'name' }),
       'Secrets in the same namespace with credentials for pulling the images.',
     ),
     initContainers: optional(
+      20,
       list(Container, { listType: 'map', mapKeys: ['name'], patchStrategy: 'merge', patchMergeKey: 'name' }),
       'Containers that run one after the other, each to completion, before the other containers start. Those with restartPolicy Always are sidecars: they keep running.',
     ),
-    nodeName: optional(string, 'Name of the node that the pod runs on. Set by the scheduler.'),
+    nodeName: optional(10, string, 'Name of the node that the pod runs on. Set by the scheduler.'),
     nodeSelector: optional(
+      7,
       map(string, { mapType: 'atomic' }),
       'Labels that a node must have for the pod to be scheduled on it.',
     ),
-    os: optional(PodOS, 'Operating system of the containers.'),
+    os: optional(36, PodOS, 'Operating system of the containers.'),
     overhead: optional(
+      32,
       map(quantity),
       'Resources that the pod needs in addition to those of its containers. Set from the RuntimeClass.',
     ),
     preemptionPolicy: pointer(
+      31,
       PreemptionPolicy,
       'Whether the pod may preempt pods with lower priority: PreemptLowerPriority (the default) or Never.',
     ),
-    priority: pointer(int32, 'Priority of the pod as a number. Set from priorityClassName.'),
-    priorityClassName: optional(string, 'Name of the PriorityClass of the pod.'),
+    priority: pointer(25, int32, 'Priority of the pod as a number. Set from priorityClassName.'),
+    priorityClassName: optional(24, string, 'Name of the PriorityClass of the pod.'),
     readinessGates: optional(
+      28,
       list(PodReadinessGate, { listType: 'atomic' }),
       'Additional conditions that must be true for the pod to be ready.',
     ),
     resourceClaims: optional(
+      39,
       list(PodResourceClaim, {
         listType: 'map',
         mapKeys: ['name'],
@@ -144,42 +169,54 @@ export const PodSpec = object(
       }),
       'Claims for devices that containers of the pod can use.',
     ),
-    resources: optional(ResourceRequirements, 'Resource requests and limits for the pod as a whole.'),
+    resources: optional(40, ResourceRequirements, 'Resource requests and limits for the pod as a whole.'),
     restartPolicy: optional(
+      3,
       RestartPolicy,
       'When to restart containers that have exited: Always (the default), OnFailure or Never.',
     ),
-    runtimeClassName: pointer(string, 'Name of the RuntimeClass that runs the pod.'),
+    runtimeClassName: pointer(29, string, 'Name of the RuntimeClass that runs the pod.'),
     schedulerName: optional(
+      19,
       string,
       'Name of the scheduler that assigns the pod to a node. Defaults to default-scheduler.',
     ),
     schedulingGates: optional(
+      38,
       list(PodSchedulingGate, { listType: 'map', mapKeys: ['name'], patchStrategy: 'merge', patchMergeKey: 'name' }),
       'Gates that keep the pod from being scheduled. It is scheduled once all of them have been removed.',
     ),
-    schedulingGroup: optional(PodSchedulingGroup, 'Group of pods that the pod is scheduled together with.'),
+    schedulingGroup: optional(43, PodSchedulingGroup, 'Group of pods that the pod is scheduled together with.'),
     securityContext: optional(
+      14,
       PodSecurityContext,
       'Security settings for all containers of the pod, such as user and group IDs.',
     ),
-    serviceAccount: optional(string, 'Deprecated: use serviceAccountName.'),
-    serviceAccountName: optional(string, 'Name of the service account that the pod runs as.'),
-    setHostnameAsFQDN: pointer(boolean, 'Whether to use the fully qualified domain name of the pod as its hostname.'),
+    serviceAccount: optional(9, string, 'Deprecated: use serviceAccountName.'),
+    serviceAccountName: optional(8, string, 'Name of the service account that the pod runs as.'),
+    setHostnameAsFQDN: pointer(
+      35,
+      boolean,
+      'Whether to use the fully qualified domain name of the pod as its hostname.',
+    ),
     shareProcessNamespace: pointer(
+      27,
       boolean,
       "Whether the containers share one process namespace, so that they can see each other's processes.",
     ),
     subdomain: optional(
+      17,
       string,
       "Subdomain of the pod. With it, the pod's DNS name is <hostname>.<subdomain>.<namespace>.svc.<cluster domain>.",
     ),
     terminationGracePeriodSeconds: pointer(
+      4,
       int64,
       'Time in seconds that the containers have to exit after the stop signal, before they are killed. Defaults to 30.',
     ),
-    tolerations: optional(list(Toleration, { listType: 'atomic' }), 'Taints of nodes that the pod tolerates.'),
+    tolerations: optional(22, list(Toleration, { listType: 'atomic' }), 'Taints of nodes that the pod tolerates.'),
     topologySpreadConstraints: optional(
+      33,
       list(TopologySpreadConstraint, {
         listType: 'map',
         mapKeys: ['topologyKey', 'whenUnsatisfiable'],
@@ -189,6 +226,7 @@ export const PodSpec = object(
       'How to spread matching pods over topology domains, such as zones or nodes.',
     ),
     volumes: optional(
+      1,
       list(Volume, { listType: 'map', mapKeys: ['name'], patchStrategy: 'merge,retainKeys', patchMergeKey: 'name' }),
       'Volumes that the containers of the pod can mount.',
     ),
@@ -201,8 +239,8 @@ export const Pod = object(
   'io.k8s.api.core.v1.Pod',
   {
     ...objectFields,
-    spec: stored(PodSpec, 'Desired state of the pod.'),
-    status: optional(PodStatus, 'Most recently observed state of the pod. Written by the kubelet.'),
+    spec: stored(2, PodSpec, 'Desired state of the pod.'),
+    status: optional(3, PodStatus, 'Most recently observed state of the pod. Written by the kubelet.'),
   },
   { doc: 'A group of containers that run together on one node and share a network and volumes.' },
 );
@@ -212,7 +250,7 @@ export const PodTemplateSpec = object(
   'io.k8s.api.core.v1.PodTemplateSpec',
   {
     metadata: templateMetadata('Metadata of the pods that are created, such as labels and annotations.'),
-    spec: stored(PodSpec, 'Desired state of the pods that are created.'),
+    spec: stored(2, PodSpec, 'Desired state of the pods that are created.'),
   },
   { doc: 'Template for the pods that a workload creates.' },
 );
@@ -222,7 +260,7 @@ export const PodTemplate = object(
   'io.k8s.api.core.v1.PodTemplate',
   {
     ...objectFields,
-    template: stored(PodTemplateSpec, 'Template of the pod.'),
+    template: stored(2, PodTemplateSpec, 'Template of the pod.'),
   },
   { doc: 'A template for creating pods.' },
 );
@@ -232,7 +270,7 @@ export const Binding = object(
   'io.k8s.api.core.v1.Binding',
   {
     ...objectFields,
-    target: required(ObjectReference, 'Node that the pod is assigned to.'),
+    target: required(2, ObjectReference, 'Node that the pod is assigned to.'),
   },
   { doc: 'Assigns a pod to a node.' },
 );

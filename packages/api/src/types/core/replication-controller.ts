@@ -16,13 +16,14 @@ import {
 import { PodTemplateSpec } from './pod.ts';
 
 export const ReplicationControllerSpec = object('io.k8s.api.core.v1.ReplicationControllerSpec', {
-  minReadySeconds: optional(int32, 'Time in seconds that a new pod must be ready before it counts as available.'),
-  replicas: pointer(int32, 'Desired number of pods. Defaults to 1.'),
+  minReadySeconds: optional(4, int32, 'Time in seconds that a new pod must be ready before it counts as available.'),
+  replicas: pointer(1, int32, 'Desired number of pods. Defaults to 1.'),
   selector: optional(
+    2,
     map(string, { mapType: 'atomic' }),
     'Labels of the pods of the ReplicationController. Defaults to the labels of the template.',
   ),
-  template: optional(PodTemplateSpec, 'Template of the pods.'),
+  template: optional(3, PodTemplateSpec, 'Template of the pods.'),
 });
 export type ReplicationControllerSpec = Static<typeof ReplicationControllerSpec>;
 
@@ -33,8 +34,9 @@ export const ReplicationControllerCondition = object(
 export type ReplicationControllerCondition = Static<typeof ReplicationControllerCondition>;
 
 export const ReplicationControllerStatus = object('io.k8s.api.core.v1.ReplicationControllerStatus', {
-  availableReplicas: optional(int32, 'Number of pods that have been ready for at least minReadySeconds.'),
+  availableReplicas: optional(5, int32, 'Number of pods that have been ready for at least minReadySeconds.'),
   conditions: optional(
+    6,
     list(ReplicationControllerCondition, {
       listType: 'map',
       mapKeys: ['type'],
@@ -43,10 +45,10 @@ export const ReplicationControllerStatus = object('io.k8s.api.core.v1.Replicatio
     }),
     'Current conditions of the ReplicationController.',
   ),
-  fullyLabeledReplicas: optional(int32, 'Number of pods that have all labels of the template.'),
-  observedGeneration: optional(int64, 'Generation of the spec that this status is based on.'),
-  readyReplicas: optional(int32, 'Number of ready pods.'),
-  replicas: required(int32, 'Number of pods.'),
+  fullyLabeledReplicas: optional(2, int32, 'Number of pods that have all labels of the template.'),
+  observedGeneration: optional(3, int64, 'Generation of the spec that this status is based on.'),
+  readyReplicas: optional(4, int32, 'Number of ready pods.'),
+  replicas: required(1, int32, 'Number of pods.'),
 });
 export type ReplicationControllerStatus = Static<typeof ReplicationControllerStatus>;
 
@@ -54,8 +56,8 @@ export const ReplicationController = object(
   'io.k8s.api.core.v1.ReplicationController',
   {
     ...objectFields,
-    spec: stored(ReplicationControllerSpec, 'Desired state of the object.'),
-    status: optional(ReplicationControllerStatus, 'Most recently observed state of the object.'),
+    spec: stored(2, ReplicationControllerSpec, 'Desired state of the object.'),
+    status: optional(3, ReplicationControllerStatus, 'Most recently observed state of the object.'),
   },
   { doc: 'Keeps a number of identical pods running. Use a Deployment instead.' },
 );

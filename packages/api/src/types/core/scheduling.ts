@@ -21,22 +21,25 @@ import {
 
 export const Taint = object('io.k8s.api.core.v1.Taint', {
   effect: required(
+    3,
     TaintEffect,
     'Effect on pods that do not tolerate the taint: NoSchedule, PreferNoSchedule or NoExecute (which also evicts running pods).',
   ),
-  key: required(string, 'Key of the taint.'),
-  timeAdded: pointer(time, 'Time at which the taint was added.'),
-  value: optional(string, 'Value of the taint.'),
+  key: required(1, string, 'Key of the taint.'),
+  timeAdded: pointer(4, time, 'Time at which the taint was added.'),
+  value: optional(2, string, 'Value of the taint.'),
 });
 export type Taint = Static<typeof Taint>;
 
 export const NodeSelectorRequirement = object('io.k8s.api.core.v1.NodeSelectorRequirement', {
-  key: required(string, 'Label key, or field name, that the requirement applies to.'),
+  key: required(1, string, 'Label key, or field name, that the requirement applies to.'),
   operator: required(
+    2,
     NodeSelectorOperator,
     'Relation between the key and the values: In, NotIn, Exists, DoesNotExist, Gt or Lt.',
   ),
   values: optional(
+    3,
     list(string, { listType: 'atomic' }),
     'Values to compare with. Must be empty for Exists and DoesNotExist, and a single integer for Gt and Lt.',
   ),
@@ -47,10 +50,12 @@ export const NodeSelectorTerm = object(
   'io.k8s.api.core.v1.NodeSelectorTerm',
   {
     matchExpressions: optional(
+      1,
       list(NodeSelectorRequirement, { listType: 'atomic' }),
       'Requirements for the labels of the node. All of them must be met.',
     ),
     matchFields: optional(
+      2,
       list(NodeSelectorRequirement, { listType: 'atomic' }),
       'Requirements for the fields of the node. Only metadata.name is supported.',
     ),
@@ -60,8 +65,8 @@ export const NodeSelectorTerm = object(
 export type NodeSelectorTerm = Static<typeof NodeSelectorTerm>;
 
 export const PreferredSchedulingTerm = object('io.k8s.api.core.v1.PreferredSchedulingTerm', {
-  preference: required(NodeSelectorTerm, 'Requirements for nodes that are preferred.'),
-  weight: required(int32, 'Weight of the preference, from 1 to 100.'),
+  preference: required(2, NodeSelectorTerm, 'Requirements for nodes that are preferred.'),
+  weight: required(1, int32, 'Weight of the preference, from 1 to 100.'),
 });
 export type PreferredSchedulingTerm = Static<typeof PreferredSchedulingTerm>;
 
@@ -69,6 +74,7 @@ export const NodeSelector = object(
   'io.k8s.api.core.v1.NodeSelector',
   {
     nodeSelectorTerms: required(
+      1,
       list(NodeSelectorTerm, { listType: 'atomic' }),
       'Terms, of which at least one must match the node.',
     ),
@@ -79,10 +85,12 @@ export type NodeSelector = Static<typeof NodeSelector>;
 
 export const NodeAffinity = object('io.k8s.api.core.v1.NodeAffinity', {
   preferredDuringSchedulingIgnoredDuringExecution: optional(
+    2,
     list(PreferredSchedulingTerm, { listType: 'atomic' }),
     'Preferences for nodes. The scheduler prefers the nodes with the highest sum of weights.',
   ),
   requiredDuringSchedulingIgnoredDuringExecution: optional(
+    1,
     NodeSelector,
     'Requirements that a node must meet for the pod to be scheduled on it.',
   ),
@@ -90,21 +98,25 @@ export const NodeAffinity = object('io.k8s.api.core.v1.NodeAffinity', {
 export type NodeAffinity = Static<typeof NodeAffinity>;
 
 export const PodAffinityTerm = object('io.k8s.api.core.v1.PodAffinityTerm', {
-  labelSelector: optional(LabelSelector, 'Selects the other pods by their labels.'),
+  labelSelector: optional(1, LabelSelector, 'Selects the other pods by their labels.'),
   matchLabelKeys: optional(
+    5,
     list(string, { listType: 'atomic' }),
     'Label keys whose values are read from the pod and added to labelSelector as requirements for equal values.',
   ),
   mismatchLabelKeys: optional(
+    6,
     list(string, { listType: 'atomic' }),
     'Label keys whose values are read from the pod and added to labelSelector as requirements for different values.',
   ),
-  namespaceSelector: optional(LabelSelector, 'Selects the namespaces of the other pods by their labels.'),
+  namespaceSelector: optional(4, LabelSelector, 'Selects the namespaces of the other pods by their labels.'),
   namespaces: optional(
+    2,
     list(string, { listType: 'atomic' }),
     'Names of the namespaces of the other pods. Defaults to the namespace of this pod.',
   ),
   topologyKey: required(
+    3,
     string,
     'Node label that defines a topology domain, such as kubernetes.io/hostname: nodes with the same value are in the same domain.',
   ),
@@ -112,17 +124,19 @@ export const PodAffinityTerm = object('io.k8s.api.core.v1.PodAffinityTerm', {
 export type PodAffinityTerm = Static<typeof PodAffinityTerm>;
 
 export const WeightedPodAffinityTerm = object('io.k8s.api.core.v1.WeightedPodAffinityTerm', {
-  podAffinityTerm: required(PodAffinityTerm, 'The preferred pod affinity.'),
-  weight: required(int32, 'Weight of the preference, from 1 to 100.'),
+  podAffinityTerm: required(2, PodAffinityTerm, 'The preferred pod affinity.'),
+  weight: required(1, int32, 'Weight of the preference, from 1 to 100.'),
 });
 export type WeightedPodAffinityTerm = Static<typeof WeightedPodAffinityTerm>;
 
 export const PodAffinity = object('io.k8s.api.core.v1.PodAffinity', {
   preferredDuringSchedulingIgnoredDuringExecution: optional(
+    2,
     list(WeightedPodAffinityTerm, { listType: 'atomic' }),
     'Preferences for running in the same topology domain as certain other pods.',
   ),
   requiredDuringSchedulingIgnoredDuringExecution: optional(
+    1,
     list(PodAffinityTerm, { listType: 'atomic' }),
     'Requirements to run in the same topology domain as certain other pods.',
   ),
@@ -131,10 +145,12 @@ export type PodAffinity = Static<typeof PodAffinity>;
 
 export const PodAntiAffinity = object('io.k8s.api.core.v1.PodAntiAffinity', {
   preferredDuringSchedulingIgnoredDuringExecution: optional(
+    2,
     list(WeightedPodAffinityTerm, { listType: 'atomic' }),
     'Preferences for not running in the same topology domain as certain other pods.',
   ),
   requiredDuringSchedulingIgnoredDuringExecution: optional(
+    1,
     list(PodAffinityTerm, { listType: 'atomic' }),
     'Requirements not to run in the same topology domain as certain other pods.',
   ),
@@ -142,59 +158,69 @@ export const PodAntiAffinity = object('io.k8s.api.core.v1.PodAntiAffinity', {
 export type PodAntiAffinity = Static<typeof PodAntiAffinity>;
 
 export const Affinity = object('io.k8s.api.core.v1.Affinity', {
-  nodeAffinity: optional(NodeAffinity, 'Constraints on the nodes that the pod can run on.'),
-  podAffinity: optional(PodAffinity, 'Constraints to run near certain other pods.'),
-  podAntiAffinity: optional(PodAntiAffinity, 'Constraints to run away from certain other pods.'),
+  nodeAffinity: optional(1, NodeAffinity, 'Constraints on the nodes that the pod can run on.'),
+  podAffinity: optional(2, PodAffinity, 'Constraints to run near certain other pods.'),
+  podAntiAffinity: optional(3, PodAntiAffinity, 'Constraints to run away from certain other pods.'),
 });
 export type Affinity = Static<typeof Affinity>;
 
 export const PodSchedulingGate = object('io.k8s.api.core.v1.PodSchedulingGate', {
-  name: required(string, 'Name of the scheduling gate, which must be unique in the pod.'),
+  name: required(1, string, 'Name of the scheduling gate, which must be unique in the pod.'),
 });
 export type PodSchedulingGate = Static<typeof PodSchedulingGate>;
 
 export const PodSchedulingGroup = object(
   'io.k8s.api.core.v1.PodSchedulingGroup',
   {
-    podGroupName: pointer(string, 'Name of the PodGroup that the pod belongs to.'),
+    podGroupName: pointer(1, string, 'Name of the PodGroup that the pod belongs to.'),
   },
   { union: { fields: ['podGroupName'] } },
 );
 export type PodSchedulingGroup = Static<typeof PodSchedulingGroup>;
 
 export const Toleration = object('io.k8s.api.core.v1.Toleration', {
-  effect: optional(TaintEffect, 'Effect of the taint to tolerate. If empty, all effects are tolerated.'),
-  key: optional(string, 'Key of the taint to tolerate. If empty, with the operator Exists, all taints are tolerated.'),
+  effect: optional(4, TaintEffect, 'Effect of the taint to tolerate. If empty, all effects are tolerated.'),
+  key: optional(
+    1,
+    string,
+    'Key of the taint to tolerate. If empty, with the operator Exists, all taints are tolerated.',
+  ),
   operator: optional(
+    2,
     TolerationOperator,
     'Relation between key and value: Equal (the default), or Exists to tolerate any value.',
   ),
   tolerationSeconds: pointer(
+    5,
     int64,
     'Time in seconds that the pod stays on the node after a NoExecute taint was added. If not set, it is not evicted.',
   ),
-  value: optional(string, 'Value of the taint to tolerate.'),
+  value: optional(3, string, 'Value of the taint to tolerate.'),
 });
 export type Toleration = Static<typeof Toleration>;
 
 export const TopologySpreadConstraint = object('io.k8s.api.core.v1.TopologySpreadConstraint', {
-  labelSelector: optional(LabelSelector, 'Selects the pods that are counted in each topology domain.'),
+  labelSelector: optional(4, LabelSelector, 'Selects the pods that are counted in each topology domain.'),
   matchLabelKeys: optional(
+    8,
     list(string, { listType: 'atomic' }),
     'Label keys whose values are read from the pod and added to labelSelector as requirements for equal values.',
   ),
-  maxSkew: required(int32, 'Maximum difference between the number of matching pods in two topology domains.'),
-  minDomains: pointer(int32, 'Minimum number of topology domains.'),
+  maxSkew: required(1, int32, 'Maximum difference between the number of matching pods in two topology domains.'),
+  minDomains: pointer(5, int32, 'Minimum number of topology domains.'),
   nodeAffinityPolicy: pointer(
+    6,
     NodeInclusionPolicy,
     'Whether nodes that do not match the node affinity of the pod are left out: Honor (default) or Ignore.',
   ),
   nodeTaintsPolicy: pointer(
+    7,
     NodeInclusionPolicy,
     'Whether nodes with taints that the pod does not tolerate are left out: Honor or Ignore (default).',
   ),
-  topologyKey: required(string, 'Node label that defines a topology domain, such as topology.kubernetes.io/zone.'),
+  topologyKey: required(2, string, 'Node label that defines a topology domain, such as topology.kubernetes.io/zone.'),
   whenUnsatisfiable: required(
+    3,
     UnsatisfiableConstraintAction,
     'What to do with a pod that would violate the constraint: DoNotSchedule or ScheduleAnyway.',
   ),

@@ -1,5 +1,12 @@
-import { apiVersionOf, resources, type Resource } from '@wherry/api';
-import type { Schema } from '@wherry/apimachinery';
+import { apiVersionOf, DeleteOptions, resources, type Resource } from '@wherry/api';
+import {
+  object as objectSchema,
+  optional,
+  string,
+  type FieldNumber,
+  type ObjectSchema,
+  type Schema,
+} from '@wherry/apimachinery';
 import { expect, test } from 'vitest';
 import { protobufSchemas } from '../../testing/protobuf-schemas.ts';
 import { decodeProtobufMessage } from './decode.ts';
@@ -12,16 +19,31 @@ function namesOf(message: ProtobufMessage): string[] {
   return message.fields.flatMap(({ name, inline }) => (inline ? namesOf(inline) : [name]));
 }
 
-test('every field of every kind has a number', () => {
+/** Whether a field is in the envelope. The `kind` and `apiVersion` of a reference are ordinary fields. */
+function isTypeMeta(schema: ObjectSchema, name: string): boolean {
+  const isKind = Object.hasOwn(schema.fields, 'metadata') || schema === DeleteOptions;
+  return isKind && (name === 'kind' || name === 'apiVersion');
+}
+
+test('every field of every kind has a number of its own', () => {
   const missing: string[] = [];
   for (const [id, schema] of protobufSchemas) {
     const numbered = new Set(namesOf(protobufMessageForSchema(schema)));
     for (const name of Object.keys(schema.fields)) {
-      const isTypeMeta = name === 'kind' || name === 'apiVersion';
-      if (!isTypeMeta && !numbered.has(name)) missing.push(`${id}.${name}`);
+      if (!isTypeMeta(schema, name) && !numbered.has(name)) missing.push(`${id}.${name}`);
     }
   }
   expect(missing).toEqual([]);
+});
+
+test('a number that is used twice is an error, also in an inline message', () => {
+  const build = (a: FieldNumber, b: FieldNumber) => () =>
+    protobufMessageForSchema(objectSchema('v1.Outer', { a: optional(a, string), b: optional(b, string) }));
+  const inline = { message: 'Inner', messageNumber: 2, number: 1 };
+  expect(build(1, 1)).toThrow('v1.Outer: a and b both have the number 1');
+  expect(build(2, inline)).toThrow('v1.Outer: a and v1.Inner both have the number 2');
+  expect(build(inline, inline)).toThrow('v1.Inner: a and b both have the number 1');
+  expect(build(1, inline)).not.toThrow();
 });
 
 /** Returns an object in which every field has a different value. */
@@ -60,8 +82,7 @@ function maximal(schema: Schema, depth = 0): unknown {
       const object: Record<string, unknown> = {};
       for (const [name, field] of Object.entries(schema.fields)) {
         // Protobuf messages have no TypeMeta, whether they are nested or not.
-        const isTypeMeta = (name === 'kind' || name === 'apiVersion') && Object.hasOwn(schema.fields, 'metadata');
-        if (!isTypeMeta) object[name] = maximal(field.schema, depth + limit);
+        if (!isTypeMeta(schema, name)) object[name] = maximal(field.schema, depth + limit);
       }
       return object;
     }

@@ -1,4 +1,5 @@
 import type { ClusterRoleBinding, PolicyRule, RoleBinding, Subject } from '@wherry/api';
+import { holdsGroup, holdsName, holdsResource, holdsVerb, ruleSetsOf, userOfSubject } from '@wherry/api/rbac';
 import { ClusterView } from '../cluster-view.ts';
 import { refOf, type Explanation, type ObjectRef } from '../finding.ts';
 import { editCommands } from '../repairs/commands.ts';
@@ -122,26 +123,19 @@ function allows({ rules = [] }: Grant, question: AccessQuestion): boolean {
   return rules.some((rule) => Object.values(matchParts(rule, question)).every(Boolean));
 }
 
-function matchParts({ verbs, apiGroups, resources, resourceNames = [] }: PolicyRule, question: AccessQuestion) {
-  const has = (list: readonly string[] = [], ...values: string[]): boolean =>
-    ['*', ...values].some((one) => list.includes(one));
+function matchParts(rule: PolicyRule, question: AccessQuestion) {
+  const sets = ruleSetsOf(rule);
   return {
-    verb: has(verbs, question.verb),
-    group: has(apiGroups, question.group),
-    resource: has(resources, question.resource, question.resource.replace(/^[^/]+\//, '*/')),
-    name: resourceNames.length === 0 || resourceNames.includes(question.name ?? ''),
+    verb: holdsVerb(sets, question.verb),
+    group: holdsGroup(sets, question.group),
+    resource: holdsResource(sets, question.resource),
+    name: holdsName(sets, question.name ?? ''),
   };
 }
 
-function isSubject(
-  { kind, name, namespace }: Subject,
-  binding: Grant['binding'],
-  user: string,
-  groups: readonly string[],
-): boolean {
-  if (kind === 'ServiceAccount')
-    return user === `system:serviceaccount:${namespace || binding.metadata.namespace}:${name}`;
-  return kind === 'Group' ? groups.includes(name) : name === user;
+function isSubject(subject: Subject, binding: Grant['binding'], user: string, groups: readonly string[]): boolean {
+  if (subject.kind === 'Group') return groups.includes(subject.name);
+  return userOfSubject(subject, binding.metadata.namespace ?? '') === user;
 }
 
 function isSimilarSubject({ name }: Subject, user: string): boolean {

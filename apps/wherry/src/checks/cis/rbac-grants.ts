@@ -1,4 +1,5 @@
 import type { PolicyRule, RoleRef, Subject } from '@wherry/api';
+import { holdsGroup, holdsResource, holdsVerb, ruleSetsOf } from '@wherry/api/rbac';
 import { shellWord } from '@wherry/basics';
 import type { ClusterObjects } from './facts.ts';
 
@@ -56,11 +57,8 @@ export function isSystemSubject({ kind, name, namespace }: Subject): boolean {
 
 /** Whether a rule allows one of the verbs for the resource, which may have a subresource. */
 export function ruleAllows(rule: PolicyRule, verbs: readonly string[], group: string, resource: string): boolean {
-  const has = (list: readonly string[] | undefined, ...wanted: readonly string[]): boolean =>
-    list?.some((item) => item === '*' || wanted.includes(item)) ?? false;
-  const [, subresource] = resource.split('/');
-  const names = [resource, ...(subresource === undefined ? [] : [`*/${subresource}`])];
-  return has(rule.verbs, ...verbs) && has(rule.apiGroups, group) && has(rule.resources, ...names);
+  const sets = ruleSetsOf(rule);
+  return verbs.some((verb) => holdsVerb(sets, verb)) && holdsGroup(sets, group) && holdsResource(sets, resource);
 }
 
 const anonymous = ['system:anonymous', 'system:unauthenticated'];

@@ -1,12 +1,15 @@
-/** Rule of a Role or ClusterRole, which `describe role` and `auth can-i --list` split and merge. */
+import {
+  holdsGroup,
+  holdsName,
+  holdsPath,
+  holdsResource,
+  holdsVerb,
+  ruleSetsOf,
+  type RbacRule,
+} from '@wherry/api/rbac';
 
-export interface PolicyRule {
-  readonly verbs: readonly string[];
-  readonly apiGroups?: readonly string[] | null | undefined;
-  readonly resources?: readonly string[] | null | undefined;
-  readonly resourceNames?: readonly string[] | null | undefined;
-  readonly nonResourceURLs?: readonly string[] | null | undefined;
-}
+/** Rule of a Role or ClusterRole, which `describe role` and `auth can-i --list` split and merge. */
+export type PolicyRule = RbacRule;
 
 /** Splits a rule into one rule per API group, resource and name, and one per URL and verb. */
 export function splitRule(rule: PolicyRule): PolicyRule[] {
@@ -55,7 +58,11 @@ function hasSingleResource(rule: PolicyRule): boolean {
 /** Sorts rules by their text in Go's format, which starts with the verbs. */
 export function sortRules(rules: readonly PolicyRule[]): PolicyRule[] {
   const keyed = rules.map((rule) => ({ rule, key: sortText(rule) }));
-  return keyed.toSorted((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)).map(({ rule }) => rule);
+  keyed.sort((a, b) => {
+    if (a.key === b.key) return 0;
+    return a.key < b.key ? -1 : 1;
+  });
+  return keyed.map(({ rule }) => rule);
 }
 
 function sortText(rule: PolicyRule): string {
@@ -101,29 +108,14 @@ function splitCompletely(rule: PolicyRule): PolicyRule[] {
   return found;
 }
 
+/** @param part a result of splitCompletely, which has at most one name */
 function covers(rule: PolicyRule, part: PolicyRule): boolean {
-  const ownNames = rule.resourceNames ?? [];
-  const names = part.resourceNames ?? [];
+  const sets = ruleSetsOf(rule);
   return (
-    hasAll(rule.verbs, part.verbs) &&
-    hasAll(rule.apiGroups, part.apiGroups) &&
-    (part.resources ?? []).every((resource) => coversResource(rule.resources ?? [], resource)) &&
-    (ownNames.length === 0 || (names.length > 0 && names.every((name) => ownNames.includes(name)))) &&
-    (part.nonResourceURLs ?? []).every((url) => coversUrl(rule.nonResourceURLs ?? [], url))
+    part.verbs.every((verb) => holdsVerb(sets, verb)) &&
+    (part.apiGroups ?? []).every((group) => holdsGroup(sets, group)) &&
+    (part.resources ?? []).every((resource) => holdsResource(sets, resource)) &&
+    holdsName(sets, part.resourceNames?.[0]) &&
+    (part.nonResourceURLs ?? []).every((url) => holdsPath(sets, url))
   );
-}
-
-function hasAll(owned: readonly string[] | null | undefined, wanted: readonly string[] | null | undefined): boolean {
-  const own = owned ?? [];
-  return own.includes('*') || (wanted ?? []).every((item) => own.includes(item));
-}
-
-function coversResource(owned: readonly string[], resource: string): boolean {
-  if (owned.includes('*') || owned.includes(resource)) return true;
-  const slash = resource.indexOf('/');
-  return slash >= 0 && owned.includes(`*${resource.slice(slash)}`);
-}
-
-function coversUrl(owned: readonly string[], url: string): boolean {
-  return owned.some((own) => own === url || (own.endsWith('*') && url.startsWith(own.replace(/\*+$/, ''))));
 }

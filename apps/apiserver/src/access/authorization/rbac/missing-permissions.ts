@@ -1,6 +1,14 @@
 import type { PolicyRule } from '@wherry/api';
+import {
+  holdsGroup,
+  holdsName,
+  holdsPath,
+  holdsResource,
+  holdsVerb,
+  ruleSetsOf,
+  type RuleSets,
+} from '@wherry/api/rbac';
 import { checkCpuTime, limitCpuTime } from '@wherry/cel/cpu-limit';
-import { holdsGroup, holdsName, holdsPath, holdsResource, holdsVerb, ruleSetsOf, type RuleSets } from './rule-sets.ts';
 
 /** Maximum number of missing permissions in a message. A rule with four long lists has billions of permissions. */
 const maxMissing = 1_000;

@@ -1,14 +1,6 @@
 import type { PolicyRule } from '@wherry/api';
+import { allowsRequest, ruleSetsOf, withoutWildcard, type RuleSets } from '@wherry/api/rbac';
 import type { AuthorizationAttributes } from '../authorizer.ts';
-import {
-  holdsGroup,
-  holdsName,
-  holdsPath,
-  holdsVerb,
-  ruleSetsOf,
-  withoutWildcard,
-  type RuleSets,
-} from './rule-sets.ts';
 
 /** Maximum size of an index. A rule needs an entry for each combination of its groups, resources, verbs and names. */
 const maxEntries = 10_000;
@@ -42,18 +34,17 @@ export class PermissionIndex {
     const entries =
       verbs.length * (apiGroups.length * resources.length * (resourceNames.length || 1) + nonResourceURLs.length);
     const size = entries + apiGroups.length * resources.length;
-    if (this.#size + size > maxEntries) return void this.#others.push({ sets: ruleSetsOf(rule), grant });
+    if (this.#size + size > maxEntries) {
+      this.#others.push({ sets: ruleSetsOf(rule), grant });
+      return;
+    }
     this.#size += size;
     for (const group of apiGroups) {
       for (const resource of resources) {
         const byVerb = entry(this.#resources, `${group}|${resource}`, () => new Map<string, Names>());
         for (const verb of verbs) {
           const names = entry(byVerb, verb, (): Names => ({ any: undefined, named: undefined }));
-          if (resourceNames.length === 0) names.any ??= grant;
-          for (const name of resourceNames) {
-            names.named ??= new Map();
-            if (!names.named.has(name)) names.named.set(name, grant);
-          }
+          addNames(names, resourceNames, grant);
         }
       }
     }
@@ -72,7 +63,9 @@ export class PermissionIndex {
    * @param keys the result of ruleKeys for the same attributes
    */
   find(attributes: AuthorizationAttributes, keys: readonly string[]): string | undefined {
-    return this.#findIndexed(attributes, keys) ?? this.#others.find(({ sets }) => allows(sets, attributes))?.grant;
+    return (
+      this.#findIndexed(attributes, keys) ?? this.#others.find(({ sets }) => allowsRequest(sets, attributes))?.grant
+    );
   }
 
   #findIndexed(attributes: AuthorizationAttributes, keys: readonly string[]): string | undefined {
@@ -110,19 +103,13 @@ export function ruleKeys({ isResource, group, resource, subresource }: Authoriza
   return keys;
 }
 
-function allows(
-  sets: RuleSets,
-  { isResource, verb, path, group, resource, subresource, name }: AuthorizationAttributes,
-): boolean {
-  if (!holdsVerb(sets, verb)) return false;
-  if (!isResource) return holdsPath(sets, path);
-  const { resources } = sets;
-  const hasResource =
-    resources.has('*') ||
-    (subresource === ''
-      ? resources.has(resource)
-      : resources.has(`${resource}/${subresource}`) || resources.has(`*/${subresource}`));
-  return hasResource && holdsGroup(sets, group) && holdsName(sets, name);
+/** Allows the names of a rule. The first binding that allows a name remains the reason for it. */
+function addNames(names: Names, resourceNames: readonly string[], grant: string): void {
+  if (resourceNames.length === 0) names.any ??= grant;
+  for (const name of resourceNames) {
+    names.named ??= new Map();
+    if (!names.named.has(name)) names.named.set(name, grant);
+  }
 }
 
 function granted(names: Names | undefined, name: string): string | undefined {

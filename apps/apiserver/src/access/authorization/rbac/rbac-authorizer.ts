@@ -1,4 +1,5 @@
 import type { ClusterRole, ClusterRoleBinding, PolicyRule, Role, RoleBinding, RoleRef, Subject } from '@wherry/api';
+import { userOfSubject } from '@wherry/api/rbac';
 import type { User } from '../../../request/context.ts';
 import type { AuthorizationAttributes, Authorizer, AuthorizationDecision, SubjectRules } from '../authorizer.ts';
 import { aggregateErrors, describeGrant, missingRoleError } from './describe.ts';
@@ -184,8 +185,9 @@ export class RbacAuthorizer implements Authorizer {
   }
 
   #forget(bound: Bound | undefined): void {
-    for (const subject of bound?.binding.subjects ?? []) {
-      const scope = this.#bySubject.get(subjectKeyOf(subject, bound!.namespace) ?? '')?.get(bound!.namespace);
+    if (bound === undefined) return;
+    for (const subject of bound.binding.subjects ?? []) {
+      const scope = this.#bySubject.get(subjectKeyOf(subject, bound.namespace) ?? '')?.get(bound.namespace);
       if (scope !== undefined) scope.grants = undefined;
     }
   }
@@ -196,18 +198,9 @@ function roleKeyOf({ kind, name }: RoleRef, namespace: string): string {
 }
 
 function subjectKeyOf(subject: Subject, bindingNamespace: string): string | undefined {
-  switch (subject.kind) {
-    case 'User':
-      return `u:${subject.name}`;
-    case 'Group':
-      return `g:${subject.name}`;
-    case 'ServiceAccount': {
-      const namespace = subject.namespace || bindingNamespace;
-      return namespace === '' ? undefined : `u:system:serviceaccount:${namespace}:${subject.name}`;
-    }
-    default:
-      return undefined;
-  }
+  if (subject.kind === 'Group') return `g:${subject.name}`;
+  const user = userOfSubject(subject, bindingNamespace);
+  return user === undefined ? undefined : `u:${user}`;
 }
 
 /**

@@ -33,88 +33,275 @@ const namedWith = (hex: string) =>
   `subjectAltName=DER:30${(15 + hex.length / 2).toString(16)}820d${Buffer.from(host).toString('hex')}${hex}`;
 const accepted = 'accepted';
 
-/** Each chain begins with the certificate in the bundle. See `create` for the words of a certificate. */
-// biome-ignore format: one row for each chain
-const chains: [name: string, result: string, ...certificates: string[]][] = [
-  ['a usual chain', accepted, ca, ca, `${named} extendedKeyUsage=serverAuth`],
-  ["the authority's subject and no key ids, as Knative has", accepted, `${ca} /CN=same`, `${named} /CN=same ${noKeyIds}`],
-  ['a self-signed certificate in the bundle', accepted, `${named} basicConstraints=CA:FALSE`],
-  ['a key id of another authority', accepted, ca, `${named} authorityKeyIdentifier=DER:3003800101`],
-  ['a key usage without signatures', accepted, ca, `${named} keyUsage=critical,cRLSign rsa:2048`],
-  ['any extended usage', accepted, ca, `${named} extendedKeyUsage=anyExtendedKeyUsage`],
-  ["Netscape's type for clients", accepted, ca, `${named} nsCertType=client`],
-  ['RSA keys with 1,024 bits', accepted, `${ca} rsa:1024`, `${named} rsa:1024`],
-  ['RSA-PSS', accepted, `${ca} rsa:2048`, `${named} ${pss}:digest`],
-  ['Ed25519', accepted, `${ca} ed25519`, `${named} ed25519`],
-  ['SHA-1 on the root', accepted, `${ca} -sha1`, named],
-  ['a wildcard in upper case', accepted, ca, 'subjectAltName=DNS:*.SHOP.svc'],
-  ['permitted names', accepted, `${ca} nameConstraints=critical,permitted;DNS:.svc,permitted;IP:10.0.0.0/255.0.0.0`, `${named},IP:10.1.1.1`],
-  ['a required policy', accepted, ca, needsPolicy, `${named} certificatePolicies=1.2.3`],
-  ['a mapped policy', accepted, ca, `${needsPolicy} policyMappings=1.2.3:1.2.4`, `${named} certificatePolicies=1.2.4`],
+interface Chain {
+  readonly name: string;
+  /** `accepted`, or a part of the error. */
+  readonly result: string;
+  /** The first certificate is the one in the bundle. `create` describes the notation. */
+  readonly certificates: readonly string[];
+}
 
-  ['a missing policy', 'invalid policies', ca, needsPolicy, `${named} certificatePolicies=1.2.4`],
-  ['any policy where that is forbidden', 'invalid policies', ca, `${needsPolicy} inhibitAnyPolicy=0`, `${named} certificatePolicies=2.5.29.32.0`],
-  ['another name', `valid for other.shop.svc, not ${host}`, ca, 'subjectAltName=DNS:other.shop.svc'],
-  ['a wildcard for a part of a label', `not ${host}`, ca, 'subjectAltName=DNS:h*.shop.svc'],
-  ['a wildcard for two labels', `not ${host}`, ca, 'subjectAltName=DNS:*.svc'],
-  ['only a common name', 'legacy Common Name', ca, `/CN=${host}`],
-  ['a certificate for clients', 'incompatible key usage', ca, `${named} extendedKeyUsage=clientAuth`],
-  ["Microsoft's old usage for servers", 'incompatible key usage', ca, `${named} extendedKeyUsage=msSGC`],
-  ['an authority for clients', 'incompatible key usage', `${ca} extendedKeyUsage=clientAuth`, named],
-  ['a root that is no authority', 'cannot sign', 'basicConstraints=CA:FALSE', named],
-  ['a root without basic constraints', 'cannot sign', 'keyUsage=keyCertSign', named],
-  ['a root that may not sign', 'cannot sign', `${ca} keyUsage=digitalSignature`, named],
-  ['an intermediate that is no authority', 'unknown authority', ca, 'subjectAltName=DNS:other', named],
-  ['a path that is too long', 'too many intermediates', `${ca},pathlen:0`, ca, named],
-  ['a self-issued intermediate beyond the length', 'too many intermediates', `${ca},pathlen:0 /CN=same`, `${ca} /CN=same`, named],
-  ['SHA-1', 'insecure algorithm', ca, `${named} -sha1`],
-  ['an authority with 512 bits', 'insecure', `${ca} rsa:512`, named],
-  ['a negative serial number', 'negative serial number', ca, `${named} -set_serial=-5`],
-  ['an unknown critical extension', 'unhandled critical extension', ca, `${named} 1.2.3=critical,DER:0500`],
-  ['a name that is not permitted', 'not permitted', `${ca} nameConstraints=permitted;DNS:hop.svc`, ca, named],
-  ['a further address that is not permitted', 'not permitted', `${ca} nameConstraints=permitted;IP:10.0.0.0/255.0.0.0`, `${named},IP:11.1.1.1`],
-  ['a wildcard over an excluded name', 'is excluded', `${ca} nameConstraints=excluded;DNS:db.shop.svc`, 'subjectAltName=DNS:*.shop.svc'],
-  ['an excluded URI', 'is excluded', `${ca} nameConstraints=excluded;URI:.test`, `${named},URI:spiffe://a.test/b`],
+const chains: Chain[] = [
+  { name: 'a usual chain', result: accepted, certificates: [ca, ca, `${named} extendedKeyUsage=serverAuth`] },
+  {
+    name: "the authority's subject and no key ids, as Knative has",
+    result: accepted,
+    certificates: [`${ca} /CN=same`, `${named} /CN=same ${noKeyIds}`],
+  },
+  {
+    name: 'a self-signed certificate in the bundle',
+    result: accepted,
+    certificates: [`${named} basicConstraints=CA:FALSE`],
+  },
+  {
+    name: 'a key id of another authority',
+    result: accepted,
+    certificates: [ca, `${named} authorityKeyIdentifier=DER:3003800101`],
+  },
+  {
+    name: 'a key usage without signatures',
+    result: accepted,
+    certificates: [ca, `${named} keyUsage=critical,cRLSign rsa:2048`],
+  },
+  { name: 'any extended usage', result: accepted, certificates: [ca, `${named} extendedKeyUsage=anyExtendedKeyUsage`] },
+  { name: "Netscape's type for clients", result: accepted, certificates: [ca, `${named} nsCertType=client`] },
+  { name: 'RSA keys with 1,024 bits', result: accepted, certificates: [`${ca} rsa:1024`, `${named} rsa:1024`] },
+  { name: 'RSA-PSS', result: accepted, certificates: [`${ca} rsa:2048`, `${named} ${pss}:digest`] },
+  { name: 'Ed25519', result: accepted, certificates: [`${ca} ed25519`, `${named} ed25519`] },
+  { name: 'SHA-1 on the root', result: accepted, certificates: [`${ca} -sha1`, named] },
+  { name: 'a wildcard in upper case', result: accepted, certificates: [ca, 'subjectAltName=DNS:*.SHOP.svc'] },
+  {
+    name: 'permitted names',
+    result: accepted,
+    certificates: [
+      `${ca} nameConstraints=critical,permitted;DNS:.svc,permitted;IP:10.0.0.0/255.0.0.0`,
+      `${named},IP:10.1.1.1`,
+    ],
+  },
+  {
+    name: 'a required policy',
+    result: accepted,
+    certificates: [ca, needsPolicy, `${named} certificatePolicies=1.2.3`],
+  },
+  {
+    name: 'a mapped policy',
+    result: accepted,
+    certificates: [ca, `${needsPolicy} policyMappings=1.2.3:1.2.4`, `${named} certificatePolicies=1.2.4`],
+  },
+
+  {
+    name: 'a missing policy',
+    result: 'invalid policies',
+    certificates: [ca, needsPolicy, `${named} certificatePolicies=1.2.4`],
+  },
+  {
+    name: 'any policy where that is forbidden',
+    result: 'invalid policies',
+    certificates: [ca, `${needsPolicy} inhibitAnyPolicy=0`, `${named} certificatePolicies=2.5.29.32.0`],
+  },
+  {
+    name: 'another name',
+    result: `valid for other.shop.svc, not ${host}`,
+    certificates: [ca, 'subjectAltName=DNS:other.shop.svc'],
+  },
+  {
+    name: 'a wildcard for a part of a label',
+    result: `not ${host}`,
+    certificates: [ca, 'subjectAltName=DNS:h*.shop.svc'],
+  },
+  { name: 'a wildcard for two labels', result: `not ${host}`, certificates: [ca, 'subjectAltName=DNS:*.svc'] },
+  { name: 'only a common name', result: 'legacy Common Name', certificates: [ca, `/CN=${host}`] },
+  {
+    name: 'a certificate for clients',
+    result: 'incompatible key usage',
+    certificates: [ca, `${named} extendedKeyUsage=clientAuth`],
+  },
+  {
+    name: "Microsoft's old usage for servers",
+    result: 'incompatible key usage',
+    certificates: [ca, `${named} extendedKeyUsage=msSGC`],
+  },
+  {
+    name: 'an authority for clients',
+    result: 'incompatible key usage',
+    certificates: [`${ca} extendedKeyUsage=clientAuth`, named],
+  },
+  { name: 'a root that is no authority', result: 'cannot sign', certificates: ['basicConstraints=CA:FALSE', named] },
+  { name: 'a root without basic constraints', result: 'cannot sign', certificates: ['keyUsage=keyCertSign', named] },
+  { name: 'a root that may not sign', result: 'cannot sign', certificates: [`${ca} keyUsage=digitalSignature`, named] },
+  {
+    name: 'an intermediate that is no authority',
+    result: 'unknown authority',
+    certificates: [ca, 'subjectAltName=DNS:other', named],
+  },
+  { name: 'a path that is too long', result: 'too many intermediates', certificates: [`${ca},pathlen:0`, ca, named] },
+  {
+    name: 'a self-issued intermediate beyond the length',
+    result: 'too many intermediates',
+    certificates: [`${ca},pathlen:0 /CN=same`, `${ca} /CN=same`, named],
+  },
+  { name: 'SHA-1', result: 'insecure algorithm', certificates: [ca, `${named} -sha1`] },
+  { name: 'an authority with 512 bits', result: 'insecure', certificates: [`${ca} rsa:512`, named] },
+  { name: 'a negative serial number', result: 'negative serial number', certificates: [ca, `${named} -set_serial=-5`] },
+  {
+    name: 'an unknown critical extension',
+    result: 'unhandled critical extension',
+    certificates: [ca, `${named} 1.2.3=critical,DER:0500`],
+  },
+  {
+    name: 'a name that is not permitted',
+    result: 'not permitted',
+    certificates: [`${ca} nameConstraints=permitted;DNS:hop.svc`, ca, named],
+  },
+  {
+    name: 'a further address that is not permitted',
+    result: 'not permitted',
+    certificates: [`${ca} nameConstraints=permitted;IP:10.0.0.0/255.0.0.0`, `${named},IP:11.1.1.1`],
+  },
+  {
+    name: 'a wildcard over an excluded name',
+    result: 'is excluded',
+    certificates: [`${ca} nameConstraints=excluded;DNS:db.shop.svc`, 'subjectAltName=DNS:*.shop.svc'],
+  },
+  {
+    name: 'an excluded URI',
+    result: 'is excluded',
+    certificates: [`${ca} nameConstraints=excluded;URI:.test`, `${named},URI:spiffe://a.test/b`],
+  },
 ];
 
 /** The table above shows that all clients share one verification, so these chains are only given to one, and to kubectl. */
-// biome-ignore format: one row for each chain
-const oddChains: typeof chains = [
-  ['many constraints and names', accepted, `${ca} nameConstraints=permitted;DNS:svc${many(2000, 'permitted;DNS:')}`, named + many(2000, 'DNS:')],
-  ['a malformed notice in a policy', accepted, ca, `${named} certificatePolicies=DER:3019301706022a033011300f06082b0601050507020230031e0161`],
-  ['a malformed name of an unknown type', accepted, ca, namedWith('a0031e0161')],
-  ['an empty name under constraints', accepted, limited, namedWith('8200')],
-  ['a last dot without constraints', accepted, ca, `${named},DNS:no.svc.`],
-  ['the parent of excluded subdomains', accepted, `${ca} nameConstraints=excluded;DNS:.${host}`, named],
-  ['a range of IPv6', accepted, `${ca} nameConstraints=permitted;IP:fd00::1/ffff::`, `${named},IP:fd00::5`],
-  ['an excluded name with a last dot', 'cannot parse dnsName', limited, `${named},DNS:no.svc.`],
-  ['an empty label under constraints', 'cannot parse dnsName', limited, `${named},DNS:a..b`],
-  ['a part of a wildcard over an excluded name', 'is excluded', limited, `${named},DNS:*o.svc`],
-  ['a name below nested constraints', 'is excluded', `${limited},excluded;DNS:a.no.svc`, `${named},DNS:b.no.svc`],
-  ['an invalid mailbox under constraints', 'cannot parse rfc822Name', limited, `${named},email:nobody`],
-  ['an excluded mailbox in upper case', 'is excluded', `${ca} nameConstraints=excluded;email:a@b.test`, `${named},email:a@B.test`],
-  ['a URI without a host under constraints', 'cannot be matched', limited, `${named},URI:http:a.test`],
-  ['a constraint with a last dot', 'failed to parse dnsName constraint', ca, `${limited}.`, named],
-  ['a mask with a gap', 'invalid mask', ca, `${ca} nameConstraints=excluded;IP:10.0.0.0/255.0.255.0`, named],
-  ['empty constraints', 'empty name constraints', ca, `${ca} nameConstraints=DER:3000`, named],
-  ['a URI with a last dot', 'cannot parse URI', ca, `${named},URI:spiffe://a.test./b`],
-  ['a name that is not ASCII', 'dNSName is malformed', ca, namedWith('8201e4')],
-  ['an address with five bytes', 'IP address of length 5', ca, namedWith('87050102030405')],
-  ['only critical names of unknown types', 'unhandled critical extension', ca, `${ca} subjectAltName=critical,RID:1.2.3`, named],
-  ['a policy twice', 'invalid certificate policies', ca, `${named} certificatePolicies=DER:300c300406022a03300406022a03`],
-  ['a malformed distribution point', 'invalid CRL distribution point', ca, `${named} crlDistributionPoints=DER:30020500`],
-  ['a negative path length', 'invalid basic constraints', ca, `${named} basicConstraints=DER:30030201ff`],
-  ['RSA-PSS with the longest salt', 'unknown authority', `${ca} rsa:1024`, `${named} ${pss}:max`],
-  ['RSA-PSS with two hash functions', 'unknown authority', `${ca} rsa:1024`, `${named} ${pss}:digest -sigopt=rsa_mgf1_md:sha384`],
-  ['explicit curve parameters', 'invalid ECDSA parameters', ca, `${ca} -pkeyopt=ec_param_enc:explicit`, named],
-  ['a large exponent', 'exponent too large', `${ca} rsa:1024 -pkeyopt=rsa_keygen_pubexp:4294967297`, named],
+const oddChains: Chain[] = [
+  {
+    name: 'many constraints and names',
+    result: accepted,
+    certificates: [
+      `${ca} nameConstraints=permitted;DNS:svc${many(2000, 'permitted;DNS:')}`,
+      named + many(2000, 'DNS:'),
+    ],
+  },
+  {
+    name: 'a malformed notice in a policy',
+    result: accepted,
+    certificates: [ca, `${named} certificatePolicies=DER:3019301706022a033011300f06082b0601050507020230031e0161`],
+  },
+  { name: 'a malformed name of an unknown type', result: accepted, certificates: [ca, namedWith('a0031e0161')] },
+  { name: 'an empty name under constraints', result: accepted, certificates: [limited, namedWith('8200')] },
+  { name: 'a last dot without constraints', result: accepted, certificates: [ca, `${named},DNS:no.svc.`] },
+  {
+    name: 'the parent of excluded subdomains',
+    result: accepted,
+    certificates: [`${ca} nameConstraints=excluded;DNS:.${host}`, named],
+  },
+  {
+    name: 'a range of IPv6',
+    result: accepted,
+    certificates: [`${ca} nameConstraints=permitted;IP:fd00::1/ffff::`, `${named},IP:fd00::5`],
+  },
+  {
+    name: 'an excluded name with a last dot',
+    result: 'cannot parse dnsName',
+    certificates: [limited, `${named},DNS:no.svc.`],
+  },
+  {
+    name: 'an empty label under constraints',
+    result: 'cannot parse dnsName',
+    certificates: [limited, `${named},DNS:a..b`],
+  },
+  {
+    name: 'a part of a wildcard over an excluded name',
+    result: 'is excluded',
+    certificates: [limited, `${named},DNS:*o.svc`],
+  },
+  {
+    name: 'a name below nested constraints',
+    result: 'is excluded',
+    certificates: [`${limited},excluded;DNS:a.no.svc`, `${named},DNS:b.no.svc`],
+  },
+  {
+    name: 'an invalid mailbox under constraints',
+    result: 'cannot parse rfc822Name',
+    certificates: [limited, `${named},email:nobody`],
+  },
+  {
+    name: 'an excluded mailbox in upper case',
+    result: 'is excluded',
+    certificates: [`${ca} nameConstraints=excluded;email:a@b.test`, `${named},email:a@B.test`],
+  },
+  {
+    name: 'a URI without a host under constraints',
+    result: 'cannot be matched',
+    certificates: [limited, `${named},URI:http:a.test`],
+  },
+  {
+    name: 'a constraint with a last dot',
+    result: 'failed to parse dnsName constraint',
+    certificates: [ca, `${limited}.`, named],
+  },
+  {
+    name: 'a mask with a gap',
+    result: 'invalid mask',
+    certificates: [ca, `${ca} nameConstraints=excluded;IP:10.0.0.0/255.0.255.0`, named],
+  },
+  {
+    name: 'empty constraints',
+    result: 'empty name constraints',
+    certificates: [ca, `${ca} nameConstraints=DER:3000`, named],
+  },
+  { name: 'a URI with a last dot', result: 'cannot parse URI', certificates: [ca, `${named},URI:spiffe://a.test./b`] },
+  { name: 'a name that is not ASCII', result: 'dNSName is malformed', certificates: [ca, namedWith('8201e4')] },
+  {
+    name: 'an address with five bytes',
+    result: 'IP address of length 5',
+    certificates: [ca, namedWith('87050102030405')],
+  },
+  {
+    name: 'only critical names of unknown types',
+    result: 'unhandled critical extension',
+    certificates: [ca, `${ca} subjectAltName=critical,RID:1.2.3`, named],
+  },
+  {
+    name: 'a policy twice',
+    result: 'invalid certificate policies',
+    certificates: [ca, `${named} certificatePolicies=DER:300c300406022a03300406022a03`],
+  },
+  {
+    name: 'a malformed distribution point',
+    result: 'invalid CRL distribution point',
+    certificates: [ca, `${named} crlDistributionPoints=DER:30020500`],
+  },
+  {
+    name: 'a negative path length',
+    result: 'invalid basic constraints',
+    certificates: [ca, `${named} basicConstraints=DER:30030201ff`],
+  },
+  {
+    name: 'RSA-PSS with the longest salt',
+    result: 'unknown authority',
+    certificates: [`${ca} rsa:1024`, `${named} ${pss}:max`],
+  },
+  {
+    name: 'RSA-PSS with two hash functions',
+    result: 'unknown authority',
+    certificates: [`${ca} rsa:1024`, `${named} ${pss}:digest -sigopt=rsa_mgf1_md:sha384`],
+  },
+  {
+    name: 'explicit curve parameters',
+    result: 'invalid ECDSA parameters',
+    certificates: [ca, `${ca} -pkeyopt=ec_param_enc:explicit`, named],
+  },
+  {
+    name: 'a large exponent',
+    result: 'exponent too large',
+    certificates: [`${ca} rsa:1024 -pkeyopt=rsa_keygen_pubexp:4294967297`, named],
+  },
 ];
 
-test.for([...chains, ...oddChains])('%s: %s', async (row) => {
-  const [, result, ...words] = row;
+test.for([...chains, ...oddChains])('$name: $result', async (row) => {
+  const { result, certificates } = row;
   const asked = oddChains.includes(row) ? /admission|kubectl/ : undefined;
   const chain: KeyPair[] = [];
-  for (const one of words) chain.unshift(create(one, chain[0]));
+  for (const one of certificates) chain.unshift(create(one, chain[0]));
   await expectFromAll(result, chain.slice(0, chain.length - 1 || 1), chain.at(-1)!.cert, asked);
 });
 
@@ -222,7 +409,10 @@ function create(text: string, issuer?: KeyPair): KeyPair {
   const words = text.split(' ');
   const subject = words.find((word) => word.startsWith('/')) ?? `/CN=${++created}`;
   const key = words.find((word) => /^(rsa:|ed25519)/.test(word)) ?? 'ec -pkeyopt ec_paramgen_curve:P-256';
-  const flags = words.flatMap((word) => (word.startsWith('-') ? word : /^[\w.]+=/.test(word) ? ['-addext', word] : []));
+  const flags = words.flatMap((word) => {
+    if (word.startsWith('-')) return [word];
+    return /^[\w.]+=/.test(word) ? ['-addext', word] : [];
+  });
   if (issuer) writeFileSync(join(folder, 'issuer'), `${issuer.cert}\n${issuer.key}`);
   const command = `req -x509 -config /dev/null -nodes -keyout key -subj ${subject} -newkey ${key}${issuer ? ' -CA issuer' : ''}`;
   const cert = execFileSync('openssl', [...command.split(' '), ...flags], { cwd: folder, stdio: 'pipe' }).toString();

@@ -23,7 +23,8 @@ export async function checkStart({ flags, given, log, metrics }: CheckContext<ty
   selectAdmissionPlugins(flags);
   await checkAuditFlags(flags, log);
   if (flags.etcdServers.length === 0) {
-    const peerHost = (await readMemberFlags(flags)).cluster?.listenPeer?.host ?? '';
+    const { cluster } = await readMemberFlags(flags);
+    const peerHost = cluster?.listenPeer?.host ?? '';
     await checkFlag('--etcd-listen-peer-urls', flags.etcdListenPeerUrls, () => checkListenAddress(peerHost));
   }
   // The authenticator needs some CA. It authenticates no request here.

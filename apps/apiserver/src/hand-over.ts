@@ -19,5 +19,6 @@ export async function handOverAddress({ flags, health, log }: DaemonContext<type
     Object.values(networkInterfaces())
       .flatMap((entries) => entries ?? [])
       .every((entry) => parseIp(entry.address)?.value !== parseIp(address)?.value);
-  if (!(await poll(isGone, { timeoutMs, intervalMs: 100 }))) log.warn({ address }, 'address was not handed over');
+  const isHandedOver = await poll(isGone, { timeoutMs, intervalMs: 100 });
+  if (!isHandedOver) log.warn({ address }, 'address was not handed over');
 }

@@ -56,28 +56,8 @@ export async function runApiserver(context: ApiserverContext, start: Start = sta
       quotaBytes: flags.etcdQuotaBackendBytes,
       memoryBytes: detectUsableMemory(flags.maxMemoryMib, log),
     },
-    bindAddress: flags.bindAddress,
-    securePort: flags.securePort,
-    permitPortSharing: flags.permitPortSharing,
-    advertiseAddress: advertiseAddress,
-    ...(await readCertificates(flags)),
-    enableAdmissionPlugins: flags.enableAdmissionPlugins,
-    disableAdmissionPlugins: flags.disableAdmissionPlugins,
-    authentication: await readAuthenticationOptions(flags),
-    authorizationMode: flags.authorizationMode,
-    externalAccess: externalAccessOptions(flags, defaults.authorizationMode),
-    allowLoopbackNodes: defaults.allowLoopbackNodes,
-    serviceClusterIpRange: flags.serviceClusterIpRange,
-    serviceNodePortRange: flags.serviceNodePortRange,
-    maxRequestsInFlight: flags.maxRequestsInflight,
-    maxMutatingRequestsInFlight: flags.maxMutatingRequestsInflight,
-    enablePriorityAndFairness: flags.enablePriorityAndFairness,
-    requestTimeoutMs: flags.requestTimeout,
-    eventTtlSeconds: flags.eventTtl / 1_000,
-    compactionIntervalMs: flags.etcdCompactionInterval,
-    compactionRetentionMs: flags.etcdCompactionRetention,
-    compactionRetentionBytes: flags.etcdCompactionRetentionBytes,
-    shutdownGraceMs: defaults.shutdownGraceMs,
+    advertiseAddress,
+    ...(await optionsFromFlags(flags)),
     auditor,
     log,
     health,
@@ -96,6 +76,33 @@ export async function runApiserver(context: ApiserverContext, start: Start = sta
   await handOverAddress(context);
   await server.close();
   await backups;
+}
+
+/** Returns the options that depend only on the flags, and on the files that the flags name. */
+async function optionsFromFlags(flags: ApiserverContext['flags']) {
+  return {
+    bindAddress: flags.bindAddress,
+    securePort: flags.securePort,
+    permitPortSharing: flags.permitPortSharing,
+    ...(await readCertificates(flags)),
+    enableAdmissionPlugins: flags.enableAdmissionPlugins,
+    disableAdmissionPlugins: flags.disableAdmissionPlugins,
+    authentication: await readAuthenticationOptions(flags),
+    authorizationMode: flags.authorizationMode,
+    externalAccess: externalAccessOptions(flags, defaults.authorizationMode),
+    allowLoopbackNodes: defaults.allowLoopbackNodes,
+    serviceClusterIpRange: flags.serviceClusterIpRange,
+    serviceNodePortRange: flags.serviceNodePortRange,
+    maxRequestsInFlight: flags.maxRequestsInflight,
+    maxMutatingRequestsInFlight: flags.maxMutatingRequestsInflight,
+    enablePriorityAndFairness: flags.enablePriorityAndFairness,
+    requestTimeoutMs: flags.requestTimeout,
+    eventTtlSeconds: flags.eventTtl / 1_000,
+    compactionIntervalMs: flags.etcdCompactionInterval,
+    compactionRetentionMs: flags.etcdCompactionRetention,
+    compactionRetentionBytes: flags.etcdCompactionRetentionBytes,
+    shutdownGraceMs: defaults.shutdownGraceMs,
+  } satisfies Partial<ApiserverOptions>;
 }
 
 async function startBackups(member: Store, { flags, log, signal }: ApiserverContext): Promise<void> {

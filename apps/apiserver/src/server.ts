@@ -3,6 +3,7 @@ import { queueMetrics } from '@wherry/daemon/metrics';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openAccess } from './access/external/open-access.ts';
 import { checkAdvertiseAddress, listenAddress, localUrl } from './addresses.ts';
+import type { ServerRegistry } from './admission/plugin.ts';
 import { registryFromOptions } from './build-registry.ts';
 import { updatePolicyTypeChecks } from './controllers/admission-policy-status.ts';
 import { createMissingIpAddresses } from './controllers/cluster-ips.ts';
@@ -53,7 +54,6 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   const access = await openAccess(options);
   const rbac = access.authorizers.includes('RBAC');
   const registry = registryFromOptions(options, serviceIps, access, await loadTracing());
-  const { revisionTimestamps, capacity } = registry;
   const eraser = new HistoryEraser(storage, options.capacity?.member);
   const shutdown = new AbortController();
   const stopping = shutdown.signal;
@@ -65,29 +65,14 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   const done = addStartupChecks(options, registry, rbac, stopping);
 
   let port = options.securePort;
-  const handlers = createRequestHandlers({
-    options,
-    registry,
-    eraser,
-    metrics,
-    limits,
-    port: () => port,
-    stopping,
-  });
+  const handlers = createRequestHandlers({ options, registry, eraser, metrics, limits, port: () => port, stopping });
   const { app, aggregator, streaming } = handlers;
   let apiservers: LiveApiservers | undefined;
   // The list is read from the store for each call, because another apiserver may have started a moment ago.
   const several = async (): Promise<boolean> => apiservers === undefined || (await apiservers.list()).length > 1;
   const customResources = new CustomResourceController(registry, log, stopping, several, queueMetrics(options.metrics));
-  options.storeReachable?.((reachable) => {
-    log.warn({ reachable }, reachable ? 'the store has a leader again' : 'the store has no leader');
-    registry.hub.setReachable(reachable);
-  });
 
-  await retryWhileUnavailable('watch-caches', log, stopping, () => registry.hub.start());
-  if (capacity) await runAtStart('capacity', log, stopping, () => capacity.update());
-  // This must be complete before the port opens, so that no Service gets an address that is in use.
-  await runAtStart('cluster-ips', log, stopping, () => createMissingIpAddresses(registry, registry.now()));
+  await loadFromStore(options, registry, stopping);
   void registry.authenticator.prepare();
   access.keepUpdated(registry, stopping);
   await retryWhileUnavailable('custom-resources', log, stopping, () => customResources.start());
@@ -120,16 +105,39 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
       shutdown.abort();
       await systemObjects.leave();
       await handlers.idle(options.shutdownGraceMs);
-      const recorded = revisionTimestamps
-        .record()
-        .catch((error: unknown) => log.warn({ err: error }, 'the times of the last writes were not recorded'));
-      await Promise.race([recorded, sleep(lastRecordMs, undefined, { ref: false })]);
+      await recordLastWrites(registry, log);
       registry.hub.close();
       await listener.close(options.shutdownGraceMs);
       await streaming.close();
       access.close();
     },
   };
+}
+
+/** Fills the watch caches, and runs the tasks that need them before the first request. */
+async function loadFromStore(
+  options: ApiserverOptions,
+  registry: ServerRegistry,
+  stopping: AbortSignal,
+): Promise<void> {
+  const { log } = options;
+  const { capacity } = registry;
+  options.storeReachable?.((reachable) => {
+    log.warn({ reachable }, reachable ? 'the store has a leader again' : 'the store has no leader');
+    registry.hub.setReachable(reachable);
+  });
+
+  await retryWhileUnavailable('watch-caches', log, stopping, () => registry.hub.start());
+  if (capacity) await runAtStart('capacity', log, stopping, () => capacity.update());
+  // This must be complete before the port opens, so that no Service gets an address that is in use.
+  await runAtStart('cluster-ips', log, stopping, () => createMissingIpAddresses(registry, registry.now()));
+}
+
+async function recordLastWrites({ revisionTimestamps }: ServerRegistry, log: ApiserverOptions['log']): Promise<void> {
+  const recorded = revisionTimestamps
+    .record()
+    .catch((error: unknown) => log.warn({ err: error }, 'the times of the last writes were not recorded'));
+  await Promise.race([recorded, sleep(lastRecordMs, undefined, { ref: false })]);
 }
 
 async function openListener(app: App, options: ApiserverOptions): Promise<Listener> {
@@ -141,5 +149,7 @@ async function openListener(app: App, options: ApiserverOptions): Promise<Listen
 
 async function loadTracing(): Promise<ApiserverTracing | undefined> {
   const { tracer } = tracing;
-  return tracer && new (await import('./tracing/apiserver-tracing.ts')).ApiserverTracing(tracer);
+  if (tracer === undefined) return undefined;
+  const { ApiserverTracing } = await import('./tracing/apiserver-tracing.ts');
+  return new ApiserverTracing(tracer);
 }

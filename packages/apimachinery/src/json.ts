@@ -125,3 +125,9 @@ function withoutEmptyValues(value: unknown): unknown {
   }
   return hasValue ? object : undefined;
 }
+
+/** Compares strings by their code units, so that the order does not depend on the locale. */
+export function compareText(a: string, b: string): number {
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
+}

@@ -1,4 +1,4 @@
-import { getOwn } from './json.ts';
+import { compareText, getOwn } from './json.ts';
 import { isIntegerText, parseLabelRequirements, type LabelRequirement } from './label-selector-parser.ts';
 import type { LabelSelector, LabelSelectorRequirement } from './meta.ts';
 import { badRequest } from './status.ts';
@@ -123,7 +123,7 @@ export function formatLabelSelector(selector: LabelSelector | undefined): string
 
 export function formatLabelRequirements(requirements: readonly LabelRequirement[]): string {
   return requirements
-    .toSorted((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0))
+    .toSorted((a, b) => compareText(a.key, b.key))
     .map(formatRequirement)
     .join(',');
 }

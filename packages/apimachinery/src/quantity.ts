@@ -105,7 +105,8 @@ const toNanoValue = (quantity: string | Quantity): bigint =>
 export function compareQuantities(a: string | Quantity, b: string | Quantity): -1 | 0 | 1 {
   const left = toNanoValue(a);
   const right = toNanoValue(b);
-  return left < right ? -1 : left > right ? 1 : 0;
+  if (left < right) return -1;
+  return left > right ? 1 : 0;
 }
 
 /** Adds two quantities. The sum has the format of `a`, unless `a` is zero. */

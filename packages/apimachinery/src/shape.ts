@@ -22,7 +22,10 @@ const shapes = new WeakMap<Schema, Shape>();
  * values match every schema.
  */
 export function shapeOf(schema: Schema, value: unknown): Shape {
-  if (schema.type === 'any') return Array.isArray(value) ? deducedList : isMap(value) ? deducedMap : scalarShape;
+  if (schema.type === 'any') {
+    if (Array.isArray(value)) return deducedList;
+    return isMap(value) ? deducedMap : scalarShape;
+  }
   if (schema.type !== 'list' && schema.type !== 'object' && schema.type !== 'map') return scalarShape;
   let shape = shapes.get(schema);
   if (shape === undefined) {

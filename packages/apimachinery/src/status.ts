@@ -111,8 +111,8 @@ export function invalid(kind: GroupKind, fullName: string, errors: readonly Fiel
   const causes = firstCauses(errors);
   const texts = [...new Set(causes.map(({ field, message }) => `${field}: ${message}`))];
   if (causes.length < errors.length) texts.push('and more errors');
-  const message =
-    texts.length === 0 ? subject : `${subject}: ${texts.length === 1 ? texts[0] : `[${texts.join(', ')}]`}`;
+  const listed = texts.length === 1 ? texts[0] : `[${texts.join(', ')}]`;
+  const message = texts.length === 0 ? subject : `${subject}: ${listed}`;
   const details = {
     ...(name === '' ? {} : { name }),
     ...groupDetails(kind.group),
@@ -145,8 +145,8 @@ export function expired(message: string): StatusError {
 
 export function forbidden(resource: GroupResource, name: string, why: string): StatusError {
   const resourceName = formatGroupResource(resource);
-  const subject =
-    resourceName === '' ? '' : name === '' ? `${resourceName} is ` : `${resourceName} ${JSON.stringify(name)} is `;
+  const named = name === '' ? resourceName : `${resourceName} ${JSON.stringify(name)}`;
+  const subject = resourceName === '' ? '' : `${named} is `;
   return statusError(403, 'Forbidden', `${subject}forbidden: ${why}`, resourceDetails(resource, name));
 }
 

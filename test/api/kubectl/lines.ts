@@ -24,16 +24,24 @@ export function readSections(name: string): Section[] {
   const file = readFileSync(join(import.meta.dirname, 'lines', name), 'utf8');
   for (const [, head = '', block = ''] of file.matchAll(/^(\S.*)\n((?: {2}\|.*\n)*)/gm)) {
     const input = block.replaceAll(/^ {2}\| ?/gm, '');
-    if (head.startsWith('# ')) sections.push({ title: head.slice(2), files: {}, lines: [] });
-    else if (head.startsWith('> ')) sections.at(-1)!.files[head.slice(2)] = input;
-    else sections.at(-1)!.lines.push(...expand(head).map((text) => parseLine(text, input)));
+    if (head.startsWith('# ')) {
+      sections.push({ title: head.slice(2), files: {}, lines: [] });
+      continue;
+    }
+    const section = sections.at(-1);
+    if (section === undefined) throw new Error(`${name} must begin with a title`);
+    if (head.startsWith('> ')) section.files[head.slice(2)] = input;
+    else section.lines.push(...expand(head).map((text) => parseLine(text, input)));
   }
   return sections;
 }
 
+/** Returns one line for each combination of choices, such as `get <pods|nodes>`. */
 function expand(text: string): string[] {
-  const [choice, inner] = /<([^<>]*\|[^<>]*)>/.exec(text) ?? [];
-  return inner?.split('|').flatMap((one) => expand(text.replace(choice!, () => one))) ?? [text];
+  const choice = /<[^<>]*\|[^<>]*>/.exec(text)?.[0];
+  if (choice === undefined) return [text];
+  const alternatives = choice.slice(1, -1).split('|');
+  return alternatives.flatMap((one) => expand(text.replace(choice, () => one)));
 }
 
 function parseLine(text: string, input: string): Line {

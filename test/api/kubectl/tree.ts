@@ -8,13 +8,6 @@ import { ok } from '../../harness/run.ts';
 export type Tree = Map<string, Set<string>>;
 
 export async function treeOfKubectl(path: readonly string[] = [], tree: Tree = new Map()): Promise<Tree> {
-  const flagsIn = (text: string) =>
-    new Set(
-      [...text.matchAll(/^ {4}(?:(-\w), )?(--[\w-]+)=/gm)].flatMap(([, short, long]) => [
-        long!,
-        ...(short ? [short] : []),
-      ]),
-    );
   const help = await ok(kubectl, [...path, '--help']);
   tree.set(path.join(' ') || 'options', flagsIn(path.length > 0 ? help : await ok(kubectl, ['options'])));
   for (const [, section] of help.matchAll(/^\w.*Commands.*:\n((?: {2}.*\n)+)/gm))
@@ -32,4 +25,10 @@ export async function treeOfWherry(): Promise<Tree> {
   add('options', { flags: globalFlags });
   for (const entry of kubectlCommands) add(entry.name, await entry.load());
   return tree;
+}
+
+/** Returns the flags in kubectl's help, which has lines such as `    -o, --output='':`. */
+function flagsIn(help: string): Set<string> {
+  const lines = [...help.matchAll(/^ {4}(?:(-\w), )?(--[\w-]+)=/gm)];
+  return new Set(lines.flatMap(([, short, long]) => [long, short]).filter((flag) => flag !== undefined));
 }

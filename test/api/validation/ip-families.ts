@@ -80,7 +80,10 @@ function withIps(clusterIPs: string[]): ServiceSpec {
 async function answerOf(request: Promise<Service>): Promise<string> {
   try {
     const { ipFamilyPolicy, ipFamilies, clusterIPs = [] } = (await request).spec;
-    const addresses = clusterIPs.map((ip) => (ip === 'None' ? ip : ip.includes(':') ? 6 : 4));
+    const addresses = clusterIPs.map((ip) => {
+      if (ip === 'None') return ip;
+      return ip.includes(':') ? 6 : 4;
+    });
     return JSON.stringify([ipFamilyPolicy, ipFamilies, addresses]);
   } catch (error) {
     if (!(error instanceof StatusError)) throw error;

@@ -62,7 +62,8 @@ const clientFor = ({ port, ...keys }: Identity) => new RestClient({ servers: [`h
 
 async function compare(upstream: RestClient, wherry: RestClient): Promise<Difference[]> {
   const recorder = new Recorder(upstream, new Random(seed), share);
-  const [gaps, intended]: [Difference[], string[]] = [[], []];
+  const gaps: Difference[] = [];
+  const intended: string[] = [];
   let requests = 0;
   for (const scenario of scenarios()) {
     if (!new RegExp(options.types).test(scenario.type)) continue;

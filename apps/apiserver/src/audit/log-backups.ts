@@ -35,7 +35,8 @@ export function selectExpiredBackups(
   found.sort((a, b) => b.time - a.time);
   const isExpired = ({ time }: { time: number }, index: number): boolean =>
     (maxBackups > 0 && index >= maxBackups) || (maxAgeDays > 0 && now - time > maxAgeDays * dayMs);
-  const [expired, kept]: [string[], string[]] = [[], []];
+  const expired: string[] = [];
+  const kept: string[] = [];
   for (const [index, each] of found.entries()) (isExpired(each, index) ? expired : kept).push(each.file);
   return { expired, kept };
 }

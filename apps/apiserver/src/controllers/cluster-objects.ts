@@ -1,5 +1,5 @@
 import {
-  getCondition,
+  readyCondition,
   namespaces,
   priorityClasses,
   serviceCidrs,
@@ -98,5 +98,5 @@ async function ensureServiceCidr(registry: ServerRegistry, cidrs: string[], now:
 }
 
 function isReady(object: ServiceCIDR | undefined): boolean {
-  return getCondition(object?.status?.conditions, 'Ready')?.status === 'True';
+  return readyCondition(object)?.status === 'True';
 }

@@ -67,8 +67,8 @@ test('several apiservers can start at the same time on an empty store', async ()
 
 test('an apiserver ends its watches while its store has no leader, so that clients continue at another one', async () => {
   const storage = await openMemoryStore();
-  let tell: (reachable: boolean) => void = () => undefined;
-  const first = await startTestApiserver({ storage, storeReachable: (listener) => (tell = listener) });
+  let setReachable: (reachable: boolean) => void = () => undefined;
+  const first = await startTestApiserver({ storage, storeReachable: (listener) => (setReachable = listener) });
   const second = await startTestApiserver({ storage });
   const servers = [...first.config.servers, ...second.config.servers];
   await using client = new RestClient({ ...first.config, servers });
@@ -76,12 +76,15 @@ test('an apiserver ends its watches while its store has no leader, so that clien
   const stop = new AbortController();
   const running = informer.run(stop.signal);
   await informer.waitForSync();
-  tell(false);
+  setReachable(false);
   const watch = { method: 'GET', path: '/api/v1/namespaces/default/configmaps', query: { watch: 'true' } } as const;
-  await expect(first.client.stream({ ...watch, timeoutMs: 500 })).rejects.toThrow();
+  await expect(first.client.stream({ ...watch, timeoutMs: 500 })).rejects.toMatchObject({
+    code: 503,
+    message: 'the store has no leader',
+  });
   await second.client.resource(configMaps).create({ metadata: { name: 'elsewhere', namespace: 'default' } });
   await eventually(() => expect(informer.store.get('default/elsewhere')).toBeDefined());
-  tell(true);
+  setReachable(true);
   const { body } = await first.client.stream(watch);
   body.destroy();
   stop.abort();

@@ -140,7 +140,8 @@ export function compareApiVersions(a: string, b: string): number {
   const right = partsOf(b);
   if (left === undefined || right === undefined) {
     if (left !== right) return left === undefined ? 1 : -1;
-    return a < b ? -1 : a > b ? 1 : 0;
+    if (a < b) return -1;
+    return a > b ? 1 : 0;
   }
   return right.stability - left.stability || right.major - left.major || right.minor - left.minor;
 }
@@ -148,6 +149,6 @@ export function compareApiVersions(a: string, b: string): number {
 function partsOf(version: string) {
   const found = /^v(\d+)(?:(alpha|beta)(\d+))?$/.exec(version);
   if (found === null) return undefined;
-  const stability = found[2] === undefined ? 2 : found[2] === 'beta' ? 1 : 0;
-  return { stability, major: Number(found[1]), minor: Number(found[3] ?? 0) };
+  const [, major, stage = 'stable', minor = '0'] = found;
+  return { stability: ['alpha', 'beta', 'stable'].indexOf(stage), major: Number(major), minor: Number(minor) };
 }

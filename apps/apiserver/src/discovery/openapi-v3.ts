@@ -65,7 +65,8 @@ export class OpenApiV3Documents {
     const key = `${own} ${custom.length > 0} ${hasScale}`;
     let parts = this.#common.get(key);
     if (parts === undefined) {
-      const referring = custom.length === 0 ? [] : [{ ...anyResource, subresources: hasScale ? ['scale'] : [] }];
+      const subresources = hasScale ? ['scale'] : [];
+      const referring = custom.length === 0 ? [] : [{ ...anyResource, subresources }];
       parts = makeCommonParts(group, version, builtIn, referring);
       this.#common.set(key, parts);
       // Errors must not be cached.

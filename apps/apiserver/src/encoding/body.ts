@@ -86,7 +86,9 @@ async function parseProtobuf(body: Buffer, schema: ObjectSchema): Promise<unknow
     const { apiVersion, kind, raw } = decodeProtobufEnvelope(body);
     const object = decodeProtobufMessage(schema, raw);
     checkDepth(object);
-    return { ...object, ...(kind === '' ? {} : { kind }), ...(apiVersion === '' ? {} : { apiVersion }) };
+    if (kind !== '') object['kind'] = kind;
+    if (apiVersion !== '') object['apiVersion'] = apiVersion;
+    return object;
   } catch (error) {
     throw badRequest(`the object provided is unrecognized (must be of type protobuf): ${(error as Error).message}`);
   }

@@ -108,7 +108,8 @@ class Scanner {
 
   #after(): Expecting {
     const within = this.#within.at(-1);
-    return within === undefined ? 'nothing' : within ? 'end-of-pair' : 'end-of-element';
+    if (within === undefined) return 'nothing';
+    return within ? 'end-of-pair' : 'end-of-element';
   }
 
   #string(): void {

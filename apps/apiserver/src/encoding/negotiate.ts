@@ -93,5 +93,6 @@ function unquoted(text: string): string {
 }
 
 function wildness(type: string): number {
-  return type === '*/*' ? 2 : type.endsWith('/*') ? 1 : 0;
+  if (type === '*/*') return 2;
+  return type.endsWith('/*') ? 1 : 0;
 }

@@ -24,13 +24,14 @@ export function isTimeSliceOver(): boolean {
  */
 export function nextTimeSlice(): Promise<void> {
   return new Promise((resolve) => {
-    if (waiting.push(resolve) === 1) setImmediate(begin);
+    waiting.push(resolve);
+    if (waiting.length === 1) setImmediate(begin);
   });
 }
 
 function begin(): void {
   sliceEndsMs = performance.now() + sliceMs;
-  isBlocking();
+  measureSteps();
   const first = waiting.shift()!;
   if (waiting.length > 0) setImmediate(begin);
   first();
@@ -50,16 +51,22 @@ const paused: (() => void)[] = [];
 let isResuming = false;
 let restEndsMs = 0;
 
+/** Whether the steps in this iteration of the event loop have taken too long. */
 function isBlocking(): boolean {
-  const now = performance.now();
-  if (stepsSinceMs !== undefined) return now - stepsSinceMs > blockingMs;
-  stepsSinceMs = now;
+  return stepsSinceMs !== undefined && performance.now() - stepsSinceMs > blockingMs;
+}
+
+/** Measures the time from the first step to the end of this iteration, and plans a rest if that time was long. */
+function measureSteps(): void {
+  if (stepsSinceMs !== undefined) return;
+  const startMs = performance.now();
+  stepsSinceMs = startMs;
   setImmediate(() => {
     stepsSinceMs = undefined;
     const endMs = performance.now();
-    if (endMs - now > blockingMs) restEndsMs = endMs + Math.min((endMs - now) / 2, maxRestMs);
+    const durationMs = endMs - startMs;
+    if (durationMs > blockingMs) restEndsMs = endMs + Math.min(durationMs / 2, maxRestMs);
   });
-  return false;
 }
 
 /** Whether long steps have run a moment ago. A new task with long steps must then await pause(). Others need not. */
@@ -73,13 +80,15 @@ export function isResting(): boolean {
  */
 export function pauseIfBlocking(): Promise<void> {
   return new Promise((resolve) => {
-    if (beforeStep.push(resolve) === 1) void Promise.resolve().then(beginStep);
+    beforeStep.push(resolve);
+    if (beforeStep.length === 1) void Promise.resolve().then(beginStep);
   });
 }
 
 /** Checks the time for one task, and for the next one only after that step. Otherwise all would pass at once. */
 function beginStep(): void {
   const resume = beforeStep.shift()!;
+  measureSteps();
   if (isBlocking()) void pause().then(resume);
   else resume();
   if (beforeStep.length > 0) void Promise.resolve().then(beginStep);
@@ -100,7 +109,7 @@ function resumeAfterRest(): void {
 
 /** Continues paused tasks until their steps block the event loop again. */
 function resumePaused(): void {
-  isBlocking();
+  measureSteps();
   paused.shift()!();
   afterMicrotasks(() => {
     if (paused.length === 0) isResuming = false;

@@ -3,8 +3,9 @@ import { PlainHistogram } from '../request/plain-histogram.ts';
 import type { RequestInfo } from '../request/request-info.ts';
 import { formatLabels, metricHeader, histogramLines, type MetricLabels } from './metric-text.ts';
 
-// biome-ignore format: one line for each set of buckets
-const durationBuckets = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
+const durationBuckets = [
+  0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60,
+];
 /** Buckets of the service level indicator, which begin at 50 ms. */
 const sliBuckets = durationBuckets.slice(2);
 

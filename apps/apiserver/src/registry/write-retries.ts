@@ -44,7 +44,8 @@ export class WriteRetries {
     try {
       return await queue.turns.run(task);
     } finally {
-      if (--queue.writes === 0) this.#queues.delete(key);
+      queue.writes--;
+      if (queue.writes === 0) this.#queues.delete(key);
     }
   }
 }

@@ -98,7 +98,8 @@ function typeError(path: string, wanted: string, value: string): FieldError {
 }
 
 function typeCheck(props: JSONSchemaProps): (value: unknown, path: string, errors: FieldError[]) => void {
-  const wanted = props['x-kubernetes-int-or-string'] ? ['integer', 'string'] : props.type ? [props.type] : [];
+  const declared = props.type ? [props.type] : [];
+  const wanted = props['x-kubernetes-int-or-string'] ? ['integer', 'string'] : declared;
   if (wanted.length === 0) return () => undefined;
   const format = stringFormat(props) && props.format;
   return (value, path, errors) => {
@@ -254,7 +255,7 @@ function listCheck(props: JSONSchemaProps): ValueCheck | undefined {
   if (props.type !== 'array' && items === undefined && minItems === undefined && maxItems === undefined)
     return undefined;
   const item = items && compile(items);
-  const identity = type === 'map' ? listMapKeyOf(keys) : type === 'set' ? canonical : undefined;
+  const identity = itemIdentity(type, keys);
   const defaults = type === 'map' ? keyDefaults(items, keys) : {};
   return (value, old, path, errors) => {
     if (!Array.isArray(value)) return;
@@ -384,4 +385,10 @@ function embeddedErrors(value: JsonMap, at: string, errors: FieldError[]): void 
     if (why !== '')
       errors.push(fieldInvalid(`${at}kind`, kind, `may have mixed case, but should otherwise match: ${why}`));
   }
+}
+
+/** Returns the function by which duplicates in a list are found, or undefined if the list may have duplicates. */
+function itemIdentity(listType: string | undefined, mapKeys: readonly string[]) {
+  if (listType === 'map') return listMapKeyOf(mapKeys);
+  return listType === 'set' ? canonical : undefined;
 }

@@ -4,6 +4,11 @@ import type { LeaderWatch } from './leader-watch.ts';
 
 /** Adds the metrics of the store under etcd's names. Values are read at each scrape. */
 export function addStoreMetrics(registers: Registry, member: Store, leaders: LeaderWatch): void {
+  addGauges(registers, member);
+  addCounters(registers, member, leaders);
+}
+
+function addGauges(registers: Registry, member: Store): void {
   const gauge = (name: string, help: string, read: () => number): void => {
     new Gauge({
       name,
@@ -61,6 +66,9 @@ export function addStoreMetrics(registers: Registry, member: Store, leaders: Lea
     'The revision of the last compaction in store.',
     () => member.stats().compactedRevision,
   );
+}
+
+function addCounters(registers: Registry, member: Store, leaders: LeaderWatch): void {
   const counter = (name: string, help: string, read: () => number): void => {
     let reported = 0;
     new Counter({

@@ -42,10 +42,11 @@ export async function bridgeWebSocketToSpdy(
     const stdout = streams.stdout ? await open('stdout') : undefined;
     const stderr = streams.stderr && !streams.tty ? await open('stderr') : undefined;
     const resize = sizes && (await open('resize'));
-    channels.send(
-      stdout ? channelNumbers.stdout : stderr ? channelNumbers.stderr : channelNumbers.error,
-      Buffer.alloc(0),
-    );
+    // An empty message on the first output channel signals that the streams are open.
+    const empty = Buffer.alloc(0);
+    if (stdout) channels.send(channelNumbers.stdout, empty);
+    else if (stderr) channels.send(channelNumbers.stderr, empty);
+    else channels.send(channelNumbers.error, empty);
     if (input && stdin) input.pipe(stdin).resume();
     if (sizes && resize) sizes.pipe(resize).resume();
     const outputs: [Duplex, number][] = [[error, channelNumbers.error]];

@@ -1,4 +1,4 @@
-import type { Pod } from '@wherry/api';
+import { isPodReady, type Pod } from '@wherry/api';
 import type { TraceConnection } from '@wherry/client/trace';
 import { formatMicroTime } from '../audit/timestamp.ts';
 import type { Entry } from '../cache/entry.ts';
@@ -113,7 +113,7 @@ function entryFields({ group, kind }: TraceSubject, entry: Entry): object {
 
 /** Returns the node and the state of a pod, so that readers can follow its start without further requests. */
 function podFields({ metadata, spec, status }: Pod): object {
-  const isReady = status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True');
+  const isReady = isPodReady({ status });
   const deleting = metadata.deletionTimestamp !== undefined || undefined;
   return { node: spec.nodeName, phase: status?.phase, deleting, ready: isReady || undefined };
 }

@@ -113,5 +113,6 @@ function checkKind(expected: { kind: string; apiVersion: string }, value: JsonMa
 }
 
 function textOf(value: unknown): string {
-  return value === undefined || value === null ? '' : typeof value === 'string' ? value : JSON.stringify(value);
+  if (value === undefined || value === null) return '';
+  return typeof value === 'string' ? value : JSON.stringify(value);
 }

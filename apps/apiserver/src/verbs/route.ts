@@ -60,7 +60,7 @@ function routeServed(
   if (options !== undefined) checkWriteOptions(options, context.query, isApply);
   if (info.subresource !== '') return routeSubresource(context, registry, served, subresources);
   // Requests for the objects of all namespaces can only read them.
-  const ofAll = served.resource.namespaced && info.namespace === '';
+  const isAllNamespaces = served.resource.namespaced && info.namespace === '';
   switch (info.verb) {
     case 'get':
       return get(context, registry, served);
@@ -70,7 +70,7 @@ function routeServed(
       if (context.method === 'GET') return watch(context, registry, served);
       break;
     case 'create':
-      if (info.name === '' && !ofAll) return create(context, registry, served);
+      if (info.name === '' && !isAllNamespaces) return create(context, registry, served);
       break;
     case 'update':
       if (info.name !== '') return update(context, registry, served);
@@ -81,7 +81,7 @@ function routeServed(
     case 'delete':
       return deleteNamed(context, registry, served);
     case 'deletecollection':
-      if (!served.resource.noCollectionDelete && !ofAll) return deleteCollection(context, registry, served);
+      if (!served.resource.noCollectionDelete && !isAllNamespaces) return deleteCollection(context, registry, served);
       break;
   }
   throw methodNotAllowed();
@@ -98,15 +98,10 @@ const optionsKinds: Readonly<Record<string, 'CreateOptions' | 'UpdateOptions' | 
  * @throws {StatusError} 400
  */
 function checkName(name: string): void {
-  const why =
-    name === '.' || name === '..'
-      ? `may not be '${name}'`
-      : name.includes('/')
-        ? "may not contain '/'"
-        : name.includes('%')
-          ? "may not contain '%'"
-          : undefined;
-  if (why !== undefined) throw badRequest(`Name parameter invalid: ${JSON.stringify(name)}: ${why}`);
+  const invalidName = (why: string) => badRequest(`Name parameter invalid: ${JSON.stringify(name)}: ${why}`);
+  if (name === '.' || name === '..') throw invalidName(`may not be '${name}'`);
+  if (name.includes('/')) throw invalidName("may not contain '/'");
+  if (name.includes('%')) throw invalidName("may not contain '%'");
 }
 
 /**

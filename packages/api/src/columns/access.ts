@@ -49,7 +49,7 @@ export const certificateSigningRequestColumns: readonly Column<CertificateSignin
 
 function formatCsrCondition({ status }: CertificateSigningRequest): string {
   const has = (type: string): boolean => (status?.conditions ?? []).some((item) => item.type === type);
-  const states = [has('Denied') ? 'Denied' : has('Approved') ? 'Approved' : 'Pending'];
+  const states = [['Denied', 'Approved'].find(has) ?? 'Pending'];
   if (has('Failed')) states.push('Failed');
   if (status?.certificate) states.push('Issued');
   return states.join(',');

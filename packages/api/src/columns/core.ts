@@ -1,3 +1,4 @@
+import { isNodeReady, readyCondition } from '../logic/conditions.ts';
 import type { Column } from '../resource.ts';
 import type { ComponentStatus } from '../types/core/component-status.ts';
 import type { ConfigMap, Secret } from '../types/core/config.ts';
@@ -23,8 +24,8 @@ export const nodeColumns: readonly Column<Node>[] = [
 ];
 
 function formatNodeStatus(node: Node): string {
-  const ready = node.status?.conditions?.find((condition) => condition.type === 'Ready');
-  const states = [ready === undefined ? 'Unknown' : ready.status === 'True' ? 'Ready' : 'NotReady'];
+  const readiness = isNodeReady(node) ? 'Ready' : 'NotReady';
+  const states = [readyCondition(node) === undefined ? 'Unknown' : readiness];
   if (node.spec.unschedulable === true) states.push('SchedulingDisabled');
   return states.join(',');
 }

@@ -1,4 +1,4 @@
-import { getCondition, isPodTerminal } from '../logic/conditions.ts';
+import { getCondition, isPodReady, isPodTerminal } from '../logic/conditions.ts';
 import { isSidecar } from '../logic/pod-requests.ts';
 import type { Column } from '../resource.ts';
 import type { ContainerState, ContainerStatus } from '../types/core/pod-status.ts';
@@ -119,7 +119,7 @@ function summarizeContainers(pod: Pod, summary: PodSummary): void {
     }
   }
   if (summary.reason === 'Completed' && running) {
-    summary.reason = getCondition(pod.status?.conditions, 'Ready')?.status === 'True' ? 'Running' : 'NotReady';
+    summary.reason = isPodReady(pod) ? 'Running' : 'NotReady';
   }
 }
 

@@ -190,7 +190,8 @@ function podTemplateOf({ jobTemplate }: CronJob['spec']): Job['spec']['template'
 
 /** Formats a boolean for a printer column as `True`, `False` or `<unset>`, like upstream. */
 function formatGoBoolean(value: boolean | undefined): string {
-  return value === undefined ? '<unset>' : value ? 'True' : 'False';
+  if (value === undefined) return '<unset>';
+  return value ? 'True' : 'False';
 }
 
 export const disruptionBudgetColumns: readonly Column<PodDisruptionBudget>[] = [

@@ -233,7 +233,7 @@ class ZoneClock {
   readonly #format: Intl.DateTimeFormat;
 
   constructor(timeZone: string | undefined) {
-    const zone = timeZone === '' ? 'UTC' : timeZone === 'Local' ? undefined : timeZone;
+    const zone = intlTimeZone(timeZone);
     this.#format = new Intl.DateTimeFormat('en-US', { timeZone: zone, timeZoneName: 'longOffset' });
   }
 
@@ -256,4 +256,10 @@ class ZoneClock {
     const offset = Number(hours) * hourMs + Number(minutes) * minuteMs + Number(seconds) * 1_000;
     return sign === '-' ? -offset : offset;
   }
+}
+
+/** Converts Go's name of a time zone to that of Intl, where undefined is the zone of the host. */
+function intlTimeZone(name: string | undefined): string | undefined {
+  if (name === '') return 'UTC';
+  return name === 'Local' ? undefined : name;
 }

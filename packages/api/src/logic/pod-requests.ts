@@ -82,7 +82,8 @@ export function podQosClass(pod: Pod): QosClass {
       if (limit === undefined || (request !== undefined && request !== limit)) guaranteed = false;
     }
   }
-  return !hasResources ? 'BestEffort' : guaranteed ? 'Guaranteed' : 'Burstable';
+  if (!hasResources) return 'BestEffort';
+  return guaranteed ? 'Guaranteed' : 'Burstable';
 }
 
 function positiveMilliValue(text: string | undefined): number | undefined {

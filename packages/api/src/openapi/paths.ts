@@ -42,7 +42,8 @@ function operationIdOf(verb: string, resource: Resource, subresource = ''): stri
 }
 
 function groupVersionWords({ group, version, custom }: Resource): string {
-  const name = group === '' ? ['core'] : custom ? group.split('.') : group.split('.').slice(0, 1);
+  const labels = (group || 'core').split('.');
+  const name = custom ? labels : labels.slice(0, 1);
   return [...name, version].map(capitalize).join('');
 }
 

@@ -19,8 +19,6 @@ export function listMetaSchema(version: OpenApiVersion): JsonObject {
  * that the requests and responses of all resources use, such as ListMeta.
  */
 export function sharedSchemas(version: OpenApiVersion): Record<string, JsonObject> {
-  const text = (description: string): JsonObject => ({ type: 'string', description });
-  const integer = (format: string, description: string): JsonObject => ({ type: 'integer', format, description });
   return {
     'io.k8s.apimachinery.pkg.api.resource.Quantity': {
       description: 'Exact number with an optional unit, such as 100m, 0.5, 128Mi or 1e3.',
@@ -65,28 +63,9 @@ export function sharedSchemas(version: OpenApiVersion): Record<string, JsonObjec
         uid: text('Expected UID of the object.'),
       },
     },
-    [`${metaV1Package}.DeleteOptions`]: deleteOptionsDefinition(version, text, integer),
-    [`${metaV1Package}.Status`]: statusDefinition(version, text, integer),
-    [`${metaV1Package}.StatusDetails`]: {
-      description: 'Details about the error.',
-      type: 'object',
-      properties: {
-        causes: {
-          type: 'array',
-          items:
-            version === 'v2'
-              ? schemaReference(`${metaV1Package}.StatusCause`, version)
-              : { default: {}, allOf: [schemaReference(`${metaV1Package}.StatusCause`, version)] },
-          description: 'Individual causes of the error.',
-          'x-kubernetes-list-type': 'atomic',
-        },
-        group: text('API group of the object.'),
-        kind: text('Kind of the object.'),
-        name: text('Name of the object.'),
-        retryAfterSeconds: integer('int32', 'Time in seconds to wait before a retry.'),
-        uid: text('UID of the object.'),
-      },
-    },
+    [`${metaV1Package}.DeleteOptions`]: deleteOptionsDefinition(version),
+    [`${metaV1Package}.Status`]: statusDefinition(version),
+    [`${metaV1Package}.StatusDetails`]: statusDetailsDefinition(version),
     [`${metaV1Package}.StatusCause`]: {
       description: 'Cause of an error.',
       type: 'object',
@@ -99,10 +78,7 @@ export function sharedSchemas(version: OpenApiVersion): Record<string, JsonObjec
   };
 }
 
-type DescribeString = (description: string) => JsonObject;
-type DescribeInteger = (format: string, description: string) => JsonObject;
-
-function deleteOptionsDefinition(version: OpenApiVersion, text: DescribeString, integer: DescribeInteger): JsonObject {
+function deleteOptionsDefinition(version: OpenApiVersion): JsonObject {
   const preconditions = schemaReference(`${metaV1Package}.Preconditions`, version);
   return {
     description: 'Options for deleting objects.',
@@ -131,7 +107,7 @@ function deleteOptionsDefinition(version: OpenApiVersion, text: DescribeString, 
   };
 }
 
-function statusDefinition(version: OpenApiVersion, text: DescribeString, integer: DescribeInteger): JsonObject {
+function statusDefinition(version: OpenApiVersion): JsonObject {
   const details = schemaReference(`${metaV1Package}.StatusDetails`, version);
   return {
     description: 'Result of a request that returns no other object.',
@@ -148,4 +124,35 @@ function statusDefinition(version: OpenApiVersion, text: DescribeString, integer
     },
     'x-kubernetes-group-version-kind': [{ group: '', kind: 'Status', version: 'v1' }],
   };
+}
+
+function statusDetailsDefinition(version: OpenApiVersion): JsonObject {
+  return {
+    description: 'Details about the error.',
+    type: 'object',
+    properties: {
+      causes: {
+        type: 'array',
+        items:
+          version === 'v2'
+            ? schemaReference(`${metaV1Package}.StatusCause`, version)
+            : { default: {}, allOf: [schemaReference(`${metaV1Package}.StatusCause`, version)] },
+        description: 'Individual causes of the error.',
+        'x-kubernetes-list-type': 'atomic',
+      },
+      group: text('API group of the object.'),
+      kind: text('Kind of the object.'),
+      name: text('Name of the object.'),
+      retryAfterSeconds: integer('int32', 'Time in seconds to wait before a retry.'),
+      uid: text('UID of the object.'),
+    },
+  };
+}
+
+function text(description: string): JsonObject {
+  return { type: 'string', description };
+}
+
+function integer(format: string, description: string): JsonObject {
+  return { type: 'integer', format, description };
 }

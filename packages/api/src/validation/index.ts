@@ -336,7 +336,10 @@ function withoutErrorsOfOld(
   old: KubeObject,
 ): FieldError[] {
   const isComplete = errors.length <= maxFieldErrors;
-  return validateChange(resource, object, old, (next) => (next === object ? errors : isComplete ? errorsOfOld() : []));
+  return validateChange(resource, object, old, (next) => {
+    if (next === object) return errors;
+    return isComplete ? errorsOfOld() : [];
+  });
 }
 
 function validateChange(

@@ -17,7 +17,8 @@ function collectDifferences(old: unknown, next: unknown, path: string, lines: st
     return;
   }
   for (const key of new Set([...Object.keys(old), ...Object.keys(next)])) {
-    const inner = Array.isArray(old) ? `${path}[${key}]` : path === '' ? key : `${path}.${key}`;
+    const fieldPath = path === '' ? key : `${path}.${key}`;
+    const inner = Array.isArray(old) ? `${path}[${key}]` : fieldPath;
     collectDifferences(ownValue(old, key), ownValue(next, key), inner, lines);
   }
 }

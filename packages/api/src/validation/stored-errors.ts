@@ -101,7 +101,9 @@ function describe(error: FieldError): string {
   const { type, field, detail } = error;
   const badValue = subjects.get(error) ?? error.badValue;
   const isScalar = ['string', 'number', 'bigint', 'boolean'].includes(typeof badValue) && type !== 'FieldValueTooMany';
-  const subject = isScalar ? String(badValue as string) : detail === '' ? /\w*$/.exec(field.slice(-64))?.[0] : '';
+  let subject: string | undefined = '';
+  if (isScalar) subject = String(badValue as string);
+  else if (detail === '') subject = /\w*$/.exec(field.slice(-64))?.[0];
   return `${type}\n${detail}\n${subject}`;
 }
 

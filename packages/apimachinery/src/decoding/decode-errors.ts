@@ -127,7 +127,8 @@ export function formatSteps(steps: readonly (string | number)[]): string {
   let path = '';
   for (const step of steps) {
     if (path.length > maxPathLength) break;
-    path += typeof step === 'number' ? `[${step}]` : path === '' ? step : `.${step}`;
+    if (typeof step === 'number') path += `[${step}]`;
+    else path += path === '' ? step : `.${step}`;
   }
   return shortenText(path, maxPathLength);
 }

@@ -140,7 +140,8 @@ function decodeOneOf(
   fieldPath: FieldPath | undefined,
   findings: DecodeErrors,
 ): unknown {
-  const type = Array.isArray(value) ? 'list' : isMap(value) ? 'object' : typeof value;
+  // The other types have the same names in schemas and in JavaScript.
+  const type = Array.isArray(value) ? 'list' : typeof value;
   const fitting = schemas.find((schema) => schema.type === type);
   return decodeValue(fitting ?? schemas[0]!, value, fieldPath, findings);
 }

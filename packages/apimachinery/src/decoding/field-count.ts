@@ -31,9 +31,12 @@ export function countFields(declared: Schema, value: unknown, weight = 1): numbe
     const shape = shapeOf(schema, value);
     const isAtomic = shape.kind !== 'list' || shape.atomic;
     const items = schema.type === 'list' ? schema.items : any;
-    const each = isBuiltIn(items) ? 1 : isAtomic ? plainFieldWeight : weight;
-    for (const item of value)
-      count += typeof item === 'object' ? each + countFields(items, item, each) : isAtomic ? 0 : each;
+    const customWeight = isAtomic ? plainFieldWeight : weight;
+    const each = isBuiltIn(items) ? 1 : customWeight;
+    for (const item of value) {
+      if (typeof item === 'object') count += each + countFields(items, item, each);
+      else if (!isAtomic) count += each;
+    }
   }
   return count;
 }

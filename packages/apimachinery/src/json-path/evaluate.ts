@@ -7,7 +7,10 @@ export interface JsonPathOptions {
   readonly budget?: { left: number };
 }
 
-/** Returns the values at a path. @throws {JsonPathError} if the path does not fit the document, or exceeds the budget */
+/**
+ * Returns the values at a path.
+ * @throws {JsonPathError} if the path does not fit the document, or exceeds the budget
+ */
 export function evaluateJsonPath(
   path: JsonPath,
   current: unknown,
@@ -53,6 +56,7 @@ function evaluateStep(
   }
 }
 
+/** Returns a list with the value of a nested field, or undefined if the field is missing. */
 function fieldAt(value: unknown, names: readonly string[]): [unknown] | undefined {
   for (const name of names) {
     if (!isRecord(value) || !Object.hasOwn(value, name)) return undefined;
@@ -61,12 +65,13 @@ function fieldAt(value: unknown, names: readonly string[]): [unknown] | undefine
   return [value];
 }
 
+/** Evaluates `[index]` or `[from:to:step]`. Negative positions count from the end. */
 function evaluateSlice(step: JsonPathStep & { kind: 'slice' }, value: unknown): unknown[] {
   if (value === null || value === undefined) return [];
   if (!Array.isArray(value)) throw new JsonPathError(`${goTypeOf(value)} is not array or slice`);
   const length = value.length;
-  const clampStart = step.from ?? 0;
-  let from = clampStart < 0 ? clampStart + length : clampStart;
+  const start = step.from ?? 0;
+  let from = start < 0 ? start + length : start;
   if (step.index) {
     if (from < 0 || from >= length) {
       throw new JsonPathError(`array index out of bounds: index ${step.from}, length ${length}`);
@@ -163,11 +168,14 @@ function descendants(value: unknown, found: unknown[]): unknown[] {
 }
 
 function spend({ budget }: JsonPathOptions, count: number): void {
-  if (budget !== undefined && (budget.left -= count) < 0) throw new JsonPathError('the path visits too many values');
+  if (budget === undefined) return;
+  budget.left -= count;
+  if (budget.left < 0) throw new JsonPathError('the path visits too many values');
 }
 
 function goTypeOf(value: unknown): string {
   if (typeof value === 'number' || typeof value === 'bigint')
     return Number.isInteger(Number(value)) ? 'int64' : 'float64';
-  return typeof value === 'string' ? 'string' : typeof value === 'boolean' ? 'bool' : 'map[string]interface {}';
+  if (typeof value === 'string') return 'string';
+  return typeof value === 'boolean' ? 'bool' : 'map[string]interface {}';
 }

@@ -1,3 +1,5 @@
+import { compareText } from '../json.ts';
+
 /**
  * A set of field paths in the format of metadata.managedFields (FieldsV1). Each key is a path element: `f:name` for a
  * field, `k:{...}` for a list item by its keys, `v:...` for a value in a set, `i:0` for an index. A path is in the set
@@ -42,7 +44,8 @@ function buildNode(member: boolean, children: FieldSet): FieldSet | undefined {
     result[element] = children[element]!;
     hasChildren = true;
   }
-  return hasChildren ? result : member ? leafNode : undefined;
+  if (hasChildren) return result;
+  return member ? leafNode : undefined;
 }
 
 /** Returns the union of many field sets. It joins halves, so that no field is copied once for each set. */
@@ -222,10 +225,6 @@ function compareParts(a: readonly (string | number)[], b: readonly (string | num
     if (order !== 0) return order;
   }
   return a.length - b.length;
-}
-
-export function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 /** Builds a field set during a walk over a value. Each step takes the same time at any depth. */

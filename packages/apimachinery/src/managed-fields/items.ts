@@ -42,7 +42,8 @@ function publishedDefault(items: Schema, key: string): string | number | undefin
   if (items.type !== 'object' || items.unknown !== undefined) return undefined;
   const field = getOwn(items.fields, key);
   if (field?.presence !== 'required') return undefined;
-  return field.schema.type === 'string' ? '' : field.schema.type === 'integer' ? 0 : undefined;
+  if (field.schema.type === 'string') return '';
+  return field.schema.type === 'integer' ? 0 : undefined;
 }
 
 function setItemElement(item: unknown): string {

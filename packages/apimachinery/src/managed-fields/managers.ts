@@ -1,13 +1,6 @@
+import { compareText } from '../json.ts';
 import type { ManagedFieldsEntry } from '../meta.ts';
-import {
-  compareText,
-  difference,
-  equalFieldSets,
-  isEmptyFieldSet,
-  sortFieldSet,
-  unionOfAll,
-  type FieldSet,
-} from './field-set.ts';
+import { difference, equalFieldSets, isEmptyFieldSet, sortFieldSet, unionOfAll, type FieldSet } from './field-set.ts';
 import { parseFieldSet } from './parse.ts';
 
 /** A decoded entry of metadata.managedFields. */

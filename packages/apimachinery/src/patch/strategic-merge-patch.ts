@@ -156,7 +156,8 @@ function listDirective(patch: JsonMap, key: string): unknown[] | undefined {
 }
 
 export function elementKey(mergeKey: string | undefined): KeyOf {
-  return (item) => (mergeKey === undefined ? item : isMap(item) ? getOwn(item, mergeKey) : undefined);
+  if (mergeKey === undefined) return (item) => item;
+  return (item) => (isMap(item) ? getOwn(item, mergeKey) : undefined);
 }
 
 function mergePrimitives(original: unknown[], value: unknown[], deletions: unknown[] = []): unknown[] {

@@ -351,7 +351,8 @@ function typeOfLiteral(value: unknown): CelType {
     case 'string':
       return stringType;
     default:
-      return value === null ? nullType : value instanceof UnsignedInt ? uintType : bytesType;
+      if (value === null) return nullType;
+      return value instanceof UnsignedInt ? uintType : bytesType;
   }
 }
 

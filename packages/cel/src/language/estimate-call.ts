@@ -256,17 +256,18 @@ function estimateJoin(list: EstimatedArgument, separator: EstimatedArgument | un
 
 /** Returns the size of a text after all occurrences of `from` are replaced by `to`. */
 function replacedSize(text: SizeRange, from: SizeRange, to: SizeRange): SizeRange {
-  const longest =
-    from.min === 0
-      ? product(text.max + 1, to.max) + text.max
-      : to.max <= from.min
-        ? text.max
-        : product(Math.ceil(text.max / from.min), to.max);
-  const shortest =
-    from.max === 0
-      ? product(text.min + 1, to.min) + text.min
-      : from.max <= to.min
-        ? text.min
-        : product(Math.ceil(text.min / from.max), to.min);
-  return { min: shortest, max: longest };
+  return { min: shortestReplaced(text, from, to), max: longestReplaced(text, from, to) };
+}
+
+/** An empty `from` matches before each character and at the end. */
+function longestReplaced(text: SizeRange, from: SizeRange, to: SizeRange): number {
+  if (from.min === 0) return product(text.max + 1, to.max) + text.max;
+  if (to.max <= from.min) return text.max;
+  return product(Math.ceil(text.max / from.min), to.max);
+}
+
+function shortestReplaced(text: SizeRange, from: SizeRange, to: SizeRange): number {
+  if (from.max === 0) return product(text.min + 1, to.min) + text.min;
+  if (from.max <= to.min) return text.min;
+  return product(Math.ceil(text.min / from.max), to.min);
 }

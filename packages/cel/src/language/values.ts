@@ -320,7 +320,8 @@ export function compareValues(a: unknown, b: unknown): number {
   const [left, right] = inSamePrecision(ordered(a), ordered(b));
   if (left === undefined || right === undefined) throw noSuchOverload('compare', [a, b]);
   if (Number.isNaN(left) || Number.isNaN(right)) throw new EvaluationError('NaN values cannot be ordered');
-  return left < right ? -1 : left > right ? 1 : 0;
+  if (left < right) return -1;
+  return left > right ? 1 : 0;
 }
 
 /** As in cel-go, an integer is rounded to a double before it is compared with one. */

@@ -46,7 +46,11 @@ function parseBool(text: string): boolean {
 
 function parseDouble(text: string): number {
   const special = /^([+-]?)(inf(?:inity)?|nan)$/i.exec(text);
-  if (special !== null) return special[2]!.toLowerCase() === 'nan' ? NaN : special[1] === '-' ? -Infinity : Infinity;
+  if (special !== null) {
+    const [, sign, name] = special;
+    if (name?.toLowerCase() === 'nan') return NaN;
+    return sign === '-' ? -Infinity : Infinity;
+  }
   if (!/^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i.test(text)) throw failure('string', 'double');
   return Number(text);
 }

@@ -30,7 +30,8 @@ function isInteger({ quantity: { nano } }: QuantityValue): boolean {
 }
 
 function sign({ quantity: { nano } }: QuantityValue): bigint {
-  return nano > 0n ? 1n : nano < 0n ? -1n : 0n;
+  if (nano > 0n) return 1n;
+  return nano < 0n ? -1n : 0n;
 }
 
 /** Declares the functions for quantities. */

@@ -46,7 +46,8 @@ function comparePart(a: string, b: string | undefined): number {
   const otherIsNumber = /^\d+$/.test(b);
   if (isNumber !== otherIsNumber) return isNumber ? -1 : 1;
   const [left, right] = isNumber ? [BigInt(a), BigInt(b)] : [a, b];
-  return left < right ? -1 : left > right ? 1 : 0;
+  if (left < right) return -1;
+  return left > right ? 1 : 0;
 }
 
 /** Normalizes a version that has a leading `v`, leading zeros, or no minor or patch version. */

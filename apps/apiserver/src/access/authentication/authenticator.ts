@@ -61,8 +61,22 @@ const authenticated = 'system:authenticated';
 
 const hour = 3_600;
 const day = 24 * hour;
-// biome-ignore format: one line for the set of buckets
-const lifetimeBuckets = [0, hour / 2, hour, 2 * hour, 6 * hour, 12 * hour, day, 2 * day, 4 * day, 7 * day, 30 * day, 90 * day, 180 * day, 360 * day];
+const lifetimeBuckets = [
+  0,
+  hour / 2,
+  hour,
+  2 * hour,
+  6 * hour,
+  12 * hour,
+  day,
+  2 * day,
+  4 * day,
+  7 * day,
+  30 * day,
+  90 * day,
+  180 * day,
+  360 * day,
+];
 
 /** Authenticates requests in upstream's order: front proxy, client certificate, tokens, anonymous. */
 export class Authenticator {

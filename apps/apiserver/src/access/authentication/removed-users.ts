@@ -7,13 +7,14 @@ import type { FindCachedObject } from './token-authenticator.ts';
 const checkIntervalMs = 1_000;
 const guarded = new WeakSet<Socket>();
 
-/** Whether `wherry user remove` has taken back the certificate with these groups. */
+/** Whether `wherry user remove` has revoked the certificate with these groups. */
 export function isRemovedUser({ groups }: User, lookUp: FindCachedObject): boolean {
   return groups.some((group) => {
     const name = bindingOfGroup(group);
     if (name === undefined) return false;
     const binding = lookUp('rbac.authorization.k8s.io/v1/clusterrolebindings', name) as ClusterRoleBinding | undefined;
-    return binding?.metadata.deletionTimestamp !== undefined || !binding?.subjects?.some((one) => one.name === group);
+    if (binding === undefined || binding.metadata.deletionTimestamp !== undefined) return true;
+    return !binding.subjects?.some((one) => one.name === group);
   });
 }
 

@@ -112,7 +112,8 @@ function readWebhook(name: string, webhook: Webhook, path: string, errors: Field
     defaultMs: number,
     maxMs = Infinity,
   ): number => {
-    const [field, text = '0'] = [`${path}.${key}`, webhook[key]];
+    const field = `${path}.${key}`;
+    const text = webhook[key] ?? '0';
     const parsed = parseDuration(text);
     const ms = parsed || defaultMs;
     const range = maxMs === Infinity ? 'must be > 0s' : `must be > 0s and <= ${formatDuration(maxMs)}`;

@@ -25,8 +25,9 @@ export function classifyRequest(ordered: readonly FlowSchema[], user: User, info
   const schema = ordered.find(({ spec }) => spec.rules?.some((rule) => matches(rule, user, info)));
   if (schema === undefined) return undefined;
   const method = schema.spec.distinguisherMethod?.type;
-  const distinguisher = method === 'ByUser' ? user.name : method === 'ByNamespace' ? info.namespace : '';
-  return { schema, distinguisher };
+  if (method === 'ByUser') return { schema, distinguisher: user.name };
+  if (method === 'ByNamespace') return { schema, distinguisher: info.namespace };
+  return { schema, distinguisher: '' };
 }
 
 function matches(rule: PolicyRulesWithSubjects, user: User, info: RequestInfo): boolean {

@@ -36,7 +36,8 @@ export class FairQueues {
   #limits: PriorityLevelLimits;
   #inUse = 0;
   #waiting = 0;
-  #now = 0;
+  /** The start of the request that was served last. A queue that was empty continues here, and so saves up no turns. */
+  #virtualTime = 0;
 
   constructor(limits: PriorityLevelLimits) {
     this.#limits = limits;
@@ -92,7 +93,7 @@ export class FairQueues {
       if (shortest === undefined || queue.waiting.length < shortest.waiting.length) shortest = queue;
     }
     if (shortest === undefined || shortest.waiting.length >= queuing.queueLengthLimit) return false;
-    if (shortest.waiting.length === 0) shortest.start = Math.max(shortest.start, this.#now);
+    if (shortest.waiting.length === 0) shortest.start = Math.max(shortest.start, this.#virtualTime);
     shortest.waiting.push(waiter);
     this.#waiting++;
     return true;
@@ -118,7 +119,7 @@ export class FairQueues {
     }
     const waiter = first?.waiting.shift();
     if (first === undefined || waiter === undefined) return undefined;
-    this.#now = first.start;
+    this.#virtualTime = first.start;
     first.start++;
     this.#waiting--;
     this.#inUse++;

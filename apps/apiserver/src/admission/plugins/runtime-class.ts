@@ -92,7 +92,8 @@ function idOf({ key = '', operator, value = '', effect = '' }: Toleration): stri
 }
 
 function covers(wide: Toleration, narrow: Toleration): boolean {
-  const [key = '', effect = '', operator = 'Equal'] = [wide.key, wide.effect, wide.operator || undefined];
+  const { key = '', effect = '' } = wide;
+  const operator = wide.operator || 'Equal';
   if (key !== (narrow.key ?? '') && !(key === '' && operator === 'Exists')) return false;
   if (effect !== '' && effect !== (narrow.effect ?? '')) return false;
   if (operator !== 'Exists' && (narrow.operator === 'Exists' || (wide.value ?? '') !== (narrow.value ?? '')))

@@ -46,5 +46,7 @@ export function containerViolation(
 
 /** Returns the subject of a message, such as `pod and containers "a", "b"`. */
 export function describePodAndContainers(podFails: boolean, bad: readonly string[]): string {
-  return [...(podFails ? ['pod'] : []), ...(bad.length > 0 ? [describeContainers(bad)] : [])].join(' and ');
+  const parts = podFails ? ['pod'] : [];
+  if (bad.length > 0) parts.push(describeContainers(bad));
+  return parts.join(' and ');
 }

@@ -78,7 +78,8 @@ async function existingViolations(registry: Registry, namespace: string, level: 
   }
   if (byFault.size === 0) return [];
   const warnings = [...byFault].map(([text, [first = '', ...others]]) => {
-    const more = others.length === 0 ? '' : ` (and ${others.length} other pod${others.length === 1 ? '' : 's'})`;
+    const noun = others.length === 1 ? 'pod' : 'pods';
+    const more = others.length === 0 ? '' : ` (and ${others.length} other ${noun})`;
     return `${first}${more}: ${text}`;
   });
   const head = `existing pods in namespace ${JSON.stringify(namespace)} violate the new PodSecurity enforce level ${JSON.stringify(formatLevelVersion(level))}`;

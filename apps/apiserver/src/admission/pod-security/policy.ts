@@ -1,5 +1,6 @@
 import type { EphemeralContainer, PodSpec } from '@wherry/api';
 import type { FieldError, ObjectMeta } from '@wherry/apimachinery';
+import { kubernetesVersion } from '@wherry/build-info/kubernetes';
 import { baselineChecks } from './baseline.ts';
 import type { AnyContainer, CheckedPod, PodSecurityViolation } from './pod-security-check.ts';
 import { restrictedChecks } from './restricted.ts';
@@ -26,7 +27,7 @@ export interface Policy {
 /** The prefix of the labels of namespaces, and of the annotations of audit events. */
 export const prefix = 'pod-security.kubernetes.io/';
 /** The minor version of Kubernetes that `latest` means. */
-const latestMinor = 36;
+const latestMinor = Number(kubernetesVersion.minor);
 
 /**
  * Parses the pod-security.kubernetes.io labels of a namespace. An invalid level counts as `restricted` for `enforce`,
@@ -41,8 +42,9 @@ export function parsePodSecurityLabels(labels: Readonly<Record<string, string>> 
     if (!known) errors.push(wrong(mode, level, `must be one of ${levels.join(', ')}`));
     const readable = version === undefined || version === 'latest' || /^v1\.\d{1,3}$/.test(version);
     if (!readable) errors.push(wrong(`${mode}-version`, version, 'must be "latest" or "v1.x"'));
+    const fallback = mode === 'enforce' ? 'restricted' : 'privileged';
     return {
-      level: known ? ((level ?? 'privileged') as Level) : mode === 'enforce' ? 'restricted' : 'privileged',
+      level: known ? ((level ?? 'privileged') as Level) : fallback,
       version: readable ? (version ?? 'latest') : 'latest',
     };
   };

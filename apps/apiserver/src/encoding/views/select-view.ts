@@ -124,7 +124,8 @@ function createViewOf<V extends ObjectView>(
     return create(partialForms.get(version)!);
   }
   const include = includeObjectOf(context);
-  const object = include === 'None' ? undefined : include === 'Object' ? form : partialForms.get(version)!;
+  const included = include === 'Object' ? form : partialForms.get(version);
+  const object = include === 'None' ? undefined : included;
   // The ages in a list are calculated for the time of the request, and those in a watch for the time of the event.
   const now = reading === 'watch' ? context.clock : () => context.now;
   return create(createTableForm(served, rows, { version, now, include, object }));

@@ -1,4 +1,4 @@
-import { getCondition, type ServiceCIDR } from '@wherry/api';
+import { readyCondition, type ServiceCIDR } from '@wherry/api';
 import { mustParseCidr } from '@wherry/basics';
 import type { WatchCache } from '../../cache/watch-cache.ts';
 import type { IpFamily } from './ip-families.ts';
@@ -14,7 +14,7 @@ export function clusterIpRanges(configured: ServiceRanges, cache: WatchCache): (
       .list()
       .map(({ object }) => object as ServiceCIDR)
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
-      .filter(({ status }) => getCondition(status?.conditions, 'Ready')?.status !== 'False')
+      .filter((cidr) => readyCondition(cidr)?.status !== 'False')
       .flatMap(({ spec }) => spec.cidrs ?? [])
       .filter((text) => !configured.some(({ cidr }) => cidr === text))
       .map((text) => ipRangeOf(mustParseCidr(text)));

@@ -32,7 +32,8 @@ export class CostTotal {
 /** Returns upstream's message for a cost that is too large. */
 export function costLimitMessage(name: string, cost: number, limit = maxRuleCost): string {
   const factor = cost / limit;
-  const shown = factor > 100 ? 'more than 100x' : factor < 1.5 ? `${factor.toFixed(6)}x` : `${factor.toFixed(1)}x`;
+  const digits = factor < 1.5 ? 6 : 1;
+  const shown = factor > 100 ? 'more than 100x' : `${factor.toFixed(digits)}x`;
   const advice =
     'try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared';
   return `${name} exceeds budget by factor of ${shown} (${advice})`;

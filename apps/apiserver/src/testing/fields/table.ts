@@ -76,7 +76,8 @@ export function* walk(schema: Schema, table: Entry | Table, path = ''): Iterable
   // Some strings have a fixed set of values that the schema does not list.
   const expected = item.type === 'object' ? Object.keys(item.fields) : (values ?? names);
   for (const name of expected) if (!names.includes(name)) yield { problem: `${path} has no entry for ${name}` };
-  const prefix = path === '' ? '' : `${path}${schema.type === 'list' ? '[*]' : ''}.`;
+  const items = schema.type === 'list' ? '[*]' : '';
+  const prefix = path === '' ? '' : `${path}${items}.`;
   for (const { name, entry } of entries) {
     if (!expected.includes(name)) yield { problem: `${path} has an entry for the unknown name ${name}` };
     else if (item.type === 'object') yield* walk(item.fields[name]!.schema, entry, prefix + name);

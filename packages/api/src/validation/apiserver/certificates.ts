@@ -79,8 +79,7 @@ function* validateCsrConditions(list: readonly CertificateSigningRequestConditio
     const values = permanentConditions.includes(type) ? ['True'] : ['False', 'True', 'Unknown'];
     if (status === '') yield fieldRequired(`${path}.status`);
     else if (!values.includes(status)) yield fieldNotSupported(`${path}.status`, status, values);
-    const other = type === 'Approved' ? 'Denied' : type === 'Denied' ? 'Approved' : undefined;
-    if (other !== undefined && seen.has(other)) {
+    if ((type === 'Approved' && seen.has('Denied')) || (type === 'Denied' && seen.has('Approved'))) {
       yield fieldInvalid(`${path}.type`, type, 'Approved and Denied conditions are mutually exclusive');
     }
     if (seen.has(type)) yield fieldDuplicate(`${path}.type`, type);

@@ -114,6 +114,8 @@ function isBase64JsonObject(base64: string): boolean {
 
 /** Returns the length that base64-encoded data has after decoding, without decoding it. */
 function base64DecodedLength(base64: string): number {
-  const padding = base64.endsWith('==') ? 2 : base64.endsWith('=') ? 1 : 0;
+  let padding = 0;
+  if (base64.endsWith('==')) padding = 2;
+  else if (base64.endsWith('=')) padding = 1;
   return Math.max(0, (base64.length / 4) * 3 - padding);
 }

@@ -14,6 +14,10 @@ const claims = 'resource.k8s.io';
  * (upstream: plugin/pkg/auth/authorizer/rbac/bootstrappolicy).
  */
 export function defaultClusterRoles(): ClusterRole[] {
+  return [...userRoles(), ...componentRoles()];
+}
+
+function userRoles(): ClusterRole[] {
   return [
     role('cluster-admin', [allowResources('*', '*', '*'), allowPaths('*', '*')]),
     role('system:monitoring', [
@@ -35,6 +39,11 @@ export function defaultClusterRoles(): ClusterRole[] {
     part('admin', aggregateToAdmin),
     part('edit', aggregateToEdit),
     part('view', aggregateToView),
+  ];
+}
+
+function componentRoles(): ClusterRole[] {
+  return [
     role('system:heapster', [
       allowResources(readVerbs, 'core', 'events pods nodes namespaces'),
       allowResources(readVerbs, 'extensions', 'deployments'),

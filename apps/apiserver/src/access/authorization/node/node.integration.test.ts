@@ -1,3 +1,5 @@
+// Later tests use the objects that earlier tests create. Run the whole file, not single tests with -t.
+
 import { configMaps, leases, nodes, pods, secrets, type Node, type Pod } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { RestClient } from '@wherry/client';

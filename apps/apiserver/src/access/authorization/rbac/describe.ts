@@ -17,9 +17,8 @@ function describeSubject(subject: Subject, bindingNamespace: string): string {
 }
 
 export function missingRoleError({ kind, name }: RoleRef): string {
-  const resource = kind === 'ClusterRole' ? 'clusterrole' : kind === 'Role' ? 'role' : undefined;
-  if (resource === undefined) return `unsupported role reference kind: ${JSON.stringify(kind)}`;
-  return `${resource}.rbac.authorization.k8s.io ${JSON.stringify(name)} not found`;
+  if (kind !== 'ClusterRole' && kind !== 'Role') return `unsupported role reference kind: ${JSON.stringify(kind)}`;
+  return `${kind.toLowerCase()}.rbac.authorization.k8s.io ${JSON.stringify(name)} not found`;
 }
 
 /** Formats a list of errors like upstream: a single error unchanged, several without duplicates and in brackets. */

@@ -1,4 +1,9 @@
-import { apiVersionOf, type ExpressionWarning, type ValidatingAdmissionPolicy } from '@wherry/api';
+import {
+  type NamedRuleWithOperations,
+  apiVersionOf,
+  type ExpressionWarning,
+  type ValidatingAdmissionPolicy,
+} from '@wherry/api';
 import { shortenText, type ObjectSchema, type Schema, type Steps } from '@wherry/apimachinery';
 import {
   boolType,
@@ -94,18 +99,11 @@ function paramsType({ served }: Registry, { paramKind }: ValidatingAdmissionPoli
  */
 function kindsOf(registry: Registry, { matchConstraints }: ValidatingAdmissionPolicy['spec']): Served[] {
   const found = new Map<string, Served>();
-  for (const { apiGroups = [], apiVersions = [], resources = [] } of matchConstraints?.resourceRules ?? []) {
-    // If the three lists are long, only their beginnings are combined.
-    const isLarge = apiGroups.length * apiVersions.length * resources.length > maxCombinations;
-    const [groups, versions, plurals] = [apiGroups, apiVersions, resources].map((list) =>
-      isLarge ? list.slice(0, maxKinds) : list,
-    );
-    for (const group of groups!)
-      for (const version of versions!)
-        for (const resource of plurals!) {
-          const served = registry.served.get(`${group}/${version}/${resource}`);
-          if (served !== undefined) found.set(`${group}/${version}/${served.resource.kind}`, served);
-        }
+  for (const rule of matchConstraints?.resourceRules ?? []) {
+    for (const { group, version, resource } of resourcesOf(rule)) {
+      const served = registry.served.get(`${group}/${version}/${resource}`);
+      if (served !== undefined) found.set(`${group}/${version}/${served.resource.kind}`, served);
+    }
   }
   return [...found]
     .slice(0, maxKinds)
@@ -150,4 +148,15 @@ function typeOfObject(schema: ObjectSchema, path: string): CelType {
   );
   types.set(schema, type);
   return type;
+}
+
+/** Combines the three lists of a rule. If they are long, only their beginnings are combined. */
+function* resourcesOf({ apiGroups = [], apiVersions = [], resources = [] }: NamedRuleWithOperations) {
+  const isLarge = apiGroups.length * apiVersions.length * resources.length > maxCombinations;
+  const limited = (list: readonly string[]) => (isLarge ? list.slice(0, maxKinds) : list);
+  for (const group of limited(apiGroups)) {
+    for (const version of limited(apiVersions)) {
+      for (const resource of limited(resources)) yield { group, version, resource };
+    }
+  }
 }

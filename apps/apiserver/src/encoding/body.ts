@@ -70,8 +70,8 @@ export async function parseUncountedBody(
     const findings = duplicates.length === 0 ? [] : [`yaml: unmarshal errors:\n  ${duplicates.join('\n  ')}`];
     return { value, duplicates: findings };
   }
-  // Custom resources have no protobuf encoding.
-  const builtIn = schema.id.startsWith('io.k8s.');
+  // Custom resources have no protobuf encoding. Only their schemas have a rule for unknown fields.
+  const builtIn = schema.unknown === undefined;
   if (type === protobuf && builtIn) return { value: await parseProtobuf(body, schema), duplicates: [] };
   throw unsupportedMediaType(
     builtIn ? acceptedBodyTypes : acceptedBodyTypes.filter((accepted) => accepted !== protobuf),

@@ -277,46 +277,49 @@ test('discovery is available as protobuf, but /version is always JSON', async ()
   expect((await ask('/version', { accept: protobuf })).headers['content-type']).toBe('application/json');
 });
 
-test('custom resources are not available as protobuf, but their metadata is', async () => {
-  const definition = {
-    apiVersion: 'apiextensions.k8s.io/v1',
-    kind: 'CustomResourceDefinition',
-    metadata: { name: 'things.example.org' },
-    spec: {
-      group: 'example.org',
-      scope: 'Cluster',
-      names: { plural: 'things', kind: 'Thing' },
-      versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }],
-    },
-  };
-  await cluster.client.request({
-    method: 'POST',
-    path: '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
-    body: definition,
-  });
-  const path = '/apis/example.org/v1/things';
-  await eventually(async () => (await ask(path)).status === 200);
-  await cluster.client.request({
-    method: 'POST',
-    path,
-    body: { apiVersion: 'example.org/v1', kind: 'Thing', metadata: { name: 'a' } },
-  });
-  expect((await ask(path, { accept: protobuf })).status).toBe(406);
-  expect((await ask(path, { accept: `${protobuf},application/json` })).headers['content-type']).toBe(
-    'application/json',
-  );
-  const partial = await ask(`${path}/a`, { accept: `${protobuf};as=PartialObjectMetadata;g=meta.k8s.io;v=v1` });
-  expect(decoded(partial.body)).toMatchObject({ kind: 'PartialObjectMetadata', object: { metadata: { name: 'a' } } });
-  const sent = await ask(path, { 'content-type': protobuf }, { method: 'POST', body: Buffer.from('k8s\0') });
-  expect(sent.status).toBe(415);
-  // The definition itself is a built-in kind, so it is available as protobuf, including its schema.
-  const read = await ask('/apis/apiextensions.k8s.io/v1/customresourcedefinitions/things.example.org', {
-    accept: protobuf,
-  });
-  expect(decoded(read.body).object).toMatchObject({
-    spec: { versions: [{ schema: { openAPIV3Schema: { type: 'object' } } }] },
-  });
-});
+test.each(['example.org', 'example.k8s.io'])(
+  'custom resources in %s are not available as protobuf, but their metadata is',
+  async (group) => {
+    const definition = {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: `things.${group}`, annotations: { 'api-approved.kubernetes.io': 'unapproved' } },
+      spec: {
+        group,
+        scope: 'Cluster',
+        names: { plural: 'things', kind: 'Thing' },
+        versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }],
+      },
+    };
+    await cluster.client.request({
+      method: 'POST',
+      path: '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
+      body: definition,
+    });
+    const path = `/apis/${group}/v1/things`;
+    await eventually(async () => (await ask(path)).status === 200);
+    await cluster.client.request({
+      method: 'POST',
+      path,
+      body: { apiVersion: `${group}/v1`, kind: 'Thing', metadata: { name: 'a' } },
+    });
+    expect((await ask(path, { accept: protobuf })).status).toBe(406);
+    expect((await ask(path, { accept: `${protobuf},application/json` })).headers['content-type']).toBe(
+      'application/json',
+    );
+    const partial = await ask(`${path}/a`, { accept: `${protobuf};as=PartialObjectMetadata;g=meta.k8s.io;v=v1` });
+    expect(decoded(partial.body)).toMatchObject({ kind: 'PartialObjectMetadata', object: { metadata: { name: 'a' } } });
+    const sent = await ask(path, { 'content-type': protobuf }, { method: 'POST', body: Buffer.from('k8s\0') });
+    expect(sent.status).toBe(415);
+    // The definition itself is a built-in kind, so it is available as protobuf, including its schema.
+    const read = await ask(`/apis/apiextensions.k8s.io/v1/customresourcedefinitions/things.${group}`, {
+      accept: protobuf,
+    });
+    expect(decoded(read.body).object).toMatchObject({
+      spec: { versions: [{ schema: { openAPIV3Schema: { type: 'object' } } }] },
+    });
+  },
+);
 
 test.each([
   ['authorization.k8s.io', 'selfsubjectaccessreviews', 'SelfSubjectAccessReview', { resourceAttributes: {} }],

@@ -99,14 +99,9 @@ function offerOf(served: Served, offered: readonly MediaType[]): SupportedFormat
     allows(mediaType, transform) {
       if (mediaType !== protobufMediaType) return true;
       // Custom resources have no protobuf encoding, but PartialObjectMetadata has one.
-      return transform === undefined ? !isCustom(served) : transform.as !== 'Table';
+      return transform === undefined ? !served.resource.custom : transform.as !== 'Table';
     },
   };
-}
-
-/** Returns true for custom resources. The schemas of built-in kinds have IDs that begin with `io.k8s.`. */
-function isCustom(served: Served): boolean {
-  return !served.resource.schema.id.startsWith('io.k8s.');
 }
 
 function createViewOf<V extends ObjectView>(

@@ -210,6 +210,14 @@ export const hostsSuites: readonly Suite[] = [
     covers: upgrade,
     ...fromRelease(lastRelease),
   },
+  {
+    name: 'downgrade',
+    level: 'all',
+    minutes: 3,
+    files: 'test/hosts/downgrade/*.test.ts',
+    covers: [wherry('{config,host}')],
+    ...fromRelease('f5e77c22'),
+  },
   ...releasedCommits.slice(0, -1).map(
     (commit): Suite => ({
       name: `upgrade-${commit}`,

@@ -6,6 +6,7 @@ import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-
 import { eventually } from '@wherry/harness/wait';
 import { parseServiceRanges } from '../registry/services/ip-range.ts';
 import { createCompactor } from '../storage/compaction.ts';
+import { RawClient } from '../testing/raw-client.ts';
 import { kubernetesServiceObjects } from './kubernetes-service.ts';
 import { LiveApiservers } from './live-apiservers.ts';
 
@@ -78,10 +79,11 @@ test('an apiserver ends its watches while its store has no leader, so that clien
   await informer.waitForSync();
   setReachable(false);
   const watch = { method: 'GET', path: '/api/v1/namespaces/default/configmaps', query: { watch: 'true' } } as const;
-  await expect(first.client.stream({ ...watch, timeoutMs: 500 })).rejects.toMatchObject({
-    code: 503,
-    message: 'the store has no leader',
-  });
+  // RestClient would retry, and so hide the response.
+  const raw = new RawClient(first.config);
+  const refused = await raw.send('GET', `${watch.path}?watch=true&timeoutSeconds=1`);
+  raw.close();
+  expect(JSON.parse(String(refused.body))).toMatchObject({ code: 503, message: 'the store has no leader' });
   await second.client.resource(configMaps).create({ metadata: { name: 'elsewhere', namespace: 'default' } });
   await eventually(() => expect(informer.store.get('default/elsewhere')).toBeDefined());
   setReachable(true);

@@ -254,11 +254,19 @@ type PlainArguments<S> = [schema: S, doc?: string | undefined, options?: FieldOp
 type NumberedArguments<S> = [number: FieldNumber, ...PlainArguments<S>];
 type FieldArguments<S> = NumberedArguments<S> | PlainArguments<S>;
 
-function fieldBuilder(traits: Pick<Field, 'presence' | 'pointer' | 'isAlwaysWritten'>) {
-  return (...args: FieldArguments<Schema>): Field => {
-    const [number, schema, doc, options] = startsWithNumber(args) ? args : [undefined, ...args];
-    return { number, schema, doc, ...traits, ...options };
-  };
+function fieldBuilder({ presence, pointer, isAlwaysWritten }: Pick<Field, 'presence' | 'pointer' | 'isAlwaysWritten'>) {
+  // Daemons declare 2,000 fields at their start. Spreading objects here would delay it by milliseconds.
+  const build = (number: FieldNumber | undefined, schema: Schema, doc?: string, options?: FieldOptions): Field => ({
+    number,
+    schema,
+    doc,
+    presence,
+    pointer,
+    isAlwaysWritten,
+    mapType: options?.mapType,
+  });
+  return (...args: FieldArguments<Schema>): Field =>
+    startsWithNumber(args) ? build(...args) : build(undefined, ...args);
 }
 
 function startsWithNumber<S extends object>(args: FieldArguments<S>): args is NumberedArguments<S> {

@@ -67,7 +67,7 @@ export const clusterCommands: readonly CommandEntry[] = [
   },
   {
     name: 'user',
-    summary: 'Give out kubeconfigs to people, and take them back',
+    summary: 'Give out kubeconfigs to people, and revoke them',
     load: async () => (await import('./commands/operate/user-command.ts')).userCommand,
   },
   {

@@ -134,7 +134,7 @@ test('the kubeconfig of the released version works until the last step of a rota
   expect(await eventually('the host is healthy', () => owner('status'))).not.toContain('still count');
 }, 900_000);
 
-test('then the kubeconfig of the administrator can be taken back, also after its binding was deleted', async () => {
+test('then the kubeconfig of the administrator can be revoked, also after its binding was deleted', async () => {
   const copies = [keep(readFileSync(admin, 'utf8'))];
   await owner('user remove kubernetes-admin');
   copies.push(keep(readFileSync(admin, 'utf8')));

@@ -169,7 +169,7 @@ test('the worker that was off comes back with join', async () => {
   for (const host of hosts.all) await eventually(`${host.name} is healthy`, () => host.wherryOk(['status']));
 });
 
-test('each control plane replaces an admin.kubeconfig that was taken back, and gets a new name of the API', async () => {
+test('each control plane replaces an admin.kubeconfig that was revoked, and gets a new name of the API', async () => {
   const copy = adminOf(second);
   await first.wherryOk(['user', 'remove', 'kubernetes-admin']);
   expect(await statusesFor(copy)).toEqual([401, 401, 401]);

@@ -24,6 +24,7 @@ import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { firstControlPlane } from '../../life-cycle/create/init.ts';
 import { repairBeforeUp } from '../../life-cycle/create/lost-records.ts';
 import { removeFiles } from '../../life-cycle/remove/remove-files.ts';
+import { requireHostOfUp } from '../../life-cycle/remove/tear-down.ts';
 import { saveSysctls } from '../../life-cycle/steps/sysctls.ts';
 import { undoRegistries } from '../../runtimes/apply-registries.ts';
 import { runCommand } from '../../testing/run-command.ts';
@@ -152,6 +153,8 @@ test('a host of init without its record and its disk is not taken for one of up,
   rmSync(paths.state, { recursive: true });
   damages.empty(join(paths.home, 'host.json'));
   expect(() => readJoinedHost(paths)).toThrow("take this host's own record");
+  damages.missing(join(paths.home, 'host.json'));
+  expect(() => requireHostOfUp(paths)).toThrow('host.json is missing');
 });
 
 test.for(['up', 'init'] as const)('the record of %s has a version, and a newer one is refused', (command) => {

@@ -108,9 +108,9 @@ const listCommand = defineCommand({
 
 const removeCommand = defineCommand({
   name: 'remove',
-  summary: 'Take back the kubeconfig of a user',
+  summary: 'Revoke the kubeconfig of a user',
   usage: 'NAME [flags]',
-  description: `Take back the kubeconfig of a user. The API refuses it at once and ends its watches and shells. It stays refused if the
+  description: `Revoke the kubeconfig of a user. The API refuses it at once and ends its watches and shells. It stays refused if the
 name is given out again. For ${adminName}, all copies of admin.kubeconfig end, and the control planes write new ones.`,
   flags: homeFlag,
   run: async (invocation) => {
@@ -128,7 +128,7 @@ name is given out again. For ${adminName}, all copies of admin.kubeconfig end, a
 
 export const userCommand: CommandSpec = {
   name: 'user',
-  summary: 'Give out kubeconfigs to people, and take them back',
+  summary: 'Give out kubeconfigs to people, and revoke them',
   usage: 'SUBCOMMAND',
   flags: {},
   subcommands: [addCommand, listCommand, removeCommand],
@@ -150,7 +150,7 @@ async function replaceAdmin(client: RestClient, paths: ClusterPaths): Promise<st
   else if (isOwnCluster && ownGroup !== mastersGroup) await ensureAdminBinding(client);
   else
     throw new CliError(
-      `admin.kubeconfig of this cluster has the group ${mastersGroup}, which cannot be taken back; run "wherry certs rotate" on a control plane`,
+      `admin.kubeconfig of this cluster has the group ${mastersGroup}, which cannot be revoked; run "wherry certs rotate" on a control plane`,
     );
   const done =
     'All copies of admin.kubeconfig are refused now. Each control plane writes a new one within two minutes.\n';

@@ -1,5 +1,7 @@
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { shellWord } from '@wherry/basics';
+import { CliError } from '@wherry/command-line';
 import { failOnProblems, multiHostConflict } from '../../checks/host-checks.ts';
 import { daemonNames } from '../../config/extra-args.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
@@ -8,12 +10,13 @@ import { findUpRuntime } from '../../host/choose-runtime.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { removeKubeletLink } from '../../host/files/kubelet-link.ts';
 import { unmountVolumes } from '../../host/files/mounts.ts';
-import { readJoinedHost } from '../../host/host.ts';
+import { readJoinedHost, isUpHost, hostRecordPath } from '../../host/host.ts';
 import { removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
-import { type ClusterPaths, defaultDockerEndpoint, clusterPaths } from '../../host/paths.ts';
+import { type ClusterPaths, defaultDockerEndpoint, clusterPaths, commandFor } from '../../host/paths.ts';
 import { stopRunningDaemons } from '../../host/processes/processes.ts';
 import { Progress } from '../../host/progress.ts';
 import { requireRootOnLinux } from '../../host/requirements.ts';
+import { hasHadStore } from '../../host/store-folders.ts';
 import { undoRegistries } from '../../runtimes/apply-registries.ts';
 import { runtimeTitle, stopRuntime } from '../../runtimes/ensure-runtime.ts';
 import { openHostRuntime } from '../../runtimes/open-runtime.ts';
@@ -100,4 +103,14 @@ export async function down(options: DownOptions): Promise<void> {
   await step('kubeconfig', async () => removeFromUserKubeconfig(paths));
   if (options.keepData) return await step('logs and sockets (data kept)', async () => removeRunFiles(paths));
   await removeClusterFiles(step, 'down', { ...options, paths, customHome: options.home !== undefined });
+}
+
+/** @throws {CliError} on a host of `init` or `join`, whose keys `down` would delete without a copy */
+export function requireHostOfUp(paths: ClusterPaths): void {
+  const conflict = multiHostConflict(readJoinedHost(paths));
+  if (conflict !== undefined) throw new CliError(conflict);
+  if (hasHadStore(paths) && existsSync(join(paths.pki, 'ca.key')) && !isUpHost(paths))
+    throw new CliError(
+      `${hostRecordPath(paths)} is missing, and the keys are those of a host of "wherry init"; mount the disk of ${paths.state}, or run "${commandFor(paths, 'reset')}"`,
+    );
 }

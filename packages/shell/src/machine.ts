@@ -1,41 +1,9 @@
-import { date } from './commands/date.ts';
-import { basename, chmod, chown, cp, dirname, mkdir, mv, pwd, rm, touch } from './commands/files.ts';
-import { hostname, id, uname, whoami } from './commands/identity.ts';
-import { ls } from './commands/ls.ts';
-import { echo, printf } from './commands/printf.ts';
-import { busybox, env, kill, printenv, ps, sleep, timeout, which, xargs } from './commands/processes.ts';
-import { sed } from './commands/sed.ts';
-import { base64, cat, clear, dd, head, seq, tail, tee, yes } from './commands/streams.ts';
-import { bracket, expr, test } from './commands/expressions.ts';
-import { awk, cut, grep, rev, sort, tr, uniq, wc } from './commands/text.ts';
-import { splitOnce } from './kernel/bytes.ts';
-import { FatalError, NotSimulated } from './kernel/errors.ts';
-import { access } from './kernel/file-system.ts';
-import { baseName, isProgramFolder, parentOf, resolvePath } from './kernel/paths.ts';
+import { FatalError } from './kernel/errors.ts';
+import { resolvePath } from './kernel/paths.ts';
 import type { Spawned, SpawnOptions, System } from './kernel/system.ts';
-import { type Command, type Kernel, type Session, Task } from './kernel/task.ts';
+import { initPid, type Kernel, type Session, Task } from './kernel/task.ts';
 import { Terminal } from './kernel/terminal.ts';
-import { sh } from './language/sh.ts';
-import { defaultPath } from './language/shell.ts';
-import { curl } from './network/curl.ts';
-import { dig, nslookup } from './network/dns.ts';
-import { httpd } from './network/httpd.ts';
-import { nc, ping } from './network/reachability.ts';
-import { wget } from './network/wget.ts';
-
-const groups: Record<string, Command>[] = [
-  { sh, ash: sh, dash: sh, bash: sh },
-  { date, echo, expr, ls, printf, sed, test, '[': bracket, true: async () => 0, false: async () => 1 },
-  { curl, dig, httpd, nc, nslookup, ping, wget },
-  { basename, chmod, chown, cp, dirname, mkdir, mv, pwd, rm, touch },
-  { hostname, id, uname, whoami },
-  { busybox, env, kill, printenv, ps, sleep, timeout, which, xargs },
-  { base64, cat, clear, dd, head, seq, tail, tee, yes },
-  { awk, cut, grep, egrep: grep, rev, sort, tr, uniq, wc },
-];
-const commands = new Map(groups.flatMap((group) => Object.entries(group)));
-export const commandNames: readonly string[] = [...commands.keys()];
-const maxPathFolders = 64;
+import { findProgram } from './programs.ts';
 
 /**
  * The processes of one container. They reach nothing but the given System.
@@ -49,17 +17,25 @@ export class Machine {
   readonly #kernel: Kernel;
 
   constructor(system: System) {
-    this.#kernel = { system, tasks: new Map(), lastPid: 1, find: (name, from) => find(system, name, from) };
+    this.#kernel = {
+      system,
+      tasks: new Map(),
+      lastPid: initPid,
+      find: (name, from) => findProgram(system, name, from),
+    };
   }
 
-  /** Returns the reason, in the words of runc, if the command cannot start. */
+  /** Starts a process in a new session. Returns the message of runc if the command cannot start. */
   spawn(options: SpawnOptions): Spawned | string {
     const name = options.command[0] ?? '';
-    const start = { command: options.command, env: new Map(options.env), cwd: resolvePath('/', options.cwd) };
-    const found = this.#kernel.find(name, start);
+    const env = new Map(options.env);
+    const cwd = resolvePath('/', options.cwd);
+    const found = this.#kernel.find(name, { env, cwd });
     if (found === 'denied') return 'permission denied';
-    if (found === 'missing')
+    if (found === 'missing') {
       return name.includes('/') ? `stat ${name}: no such file or directory` : 'executable file not found in $PATH';
+    }
+
     const { promise: exited, resolve, reject } = Promise.withResolvers<number>();
     const killTree = () => this.#tasksOf(session).forEach((task) => task.end());
     const session: Session = {
@@ -71,9 +47,13 @@ export class Machine {
       },
     };
     try {
-      if (options.isInit) this.#kernel.tasks.get(1)?.end();
-      const task: Task = Object.assign(new Task(this.#kernel, session, options.isInit ? 1 : undefined), start);
-      this.#connect(task, options);
+      if (options.isInit) this.#kernel.tasks.get(initPid)?.end();
+      const task = new Task(this.#kernel, session, options.isInit ? initPid : undefined);
+      task.command = options.command;
+      task.env = env;
+      task.cwd = cwd;
+      if (options.tty) this.#connectTerminal(task, options);
+      else connectStreams(task, options);
       task.start(found.run);
       void task.exited.then(resolve);
       return { exited, killTree, kill: (signal) => (signal === 'KILL' ? task.end() : task.kill(signal)) };
@@ -87,18 +67,21 @@ export class Machine {
     for (const task of this.#kernel.tasks.values()) task.end();
   }
 
-  #connect(task: Task, options: SpawnOptions): void {
-    const { stdin, stdout, stderr, tty } = options;
-    const terminal = tty ? new Terminal(options, task) : undefined;
-    task.setFile(0, terminal ?? { read: async (signal) => stdin?.read(signal) });
-    task.setFile(1, terminal ?? { write: (bytes, signal) => stdout.write(bytes, signal) });
-    task.setFile(2, terminal ?? { write: (bytes, signal) => stderr.write(bytes, signal) });
-    const interrupt = () => {
-      const tasks = this.#tasksOf(task.session);
-      const foreground = Math.max(...tasks.map(({ group }) => group));
-      for (const member of tasks) if (member.group === foreground) member.kill('INT');
-    };
-    terminal?.listen(stdin, task, interrupt).catch(() => task.kill('HUP'));
+  #connectTerminal(task: Task, options: SpawnOptions): void {
+    const terminal = new Terminal(options, task);
+    for (const descriptor of [0, 1, 2]) task.setFile(descriptor, terminal);
+    const interrupt = () => this.#interruptForeground(task.session);
+    // A keyboard or a screen that fails is a hangup.
+    terminal.listen(options.stdin, task, interrupt).catch(() => task.kill('HUP'));
+  }
+
+  /** Handles Ctrl-C. The foreground is the newest process group of the session. */
+  #interruptForeground(session: Session): void {
+    const tasks = this.#tasksOf(session);
+    const foreground = Math.max(...tasks.map(({ group }) => group));
+    for (const task of tasks) {
+      if (task.group === foreground) task.kill('INT');
+    }
   }
 
   #tasksOf(session: Session): Task[] {
@@ -106,27 +89,8 @@ export class Machine {
   }
 }
 
-function find(system: System, name: string, { env, cwd }: Pick<Task, 'env' | 'cwd'>): ReturnType<Kernel['find']> {
-  const base = baseName(name);
-  const isPath = name.includes('/');
-  const path = isPath ? name : `/bin/${name}`;
-  const program = system.programs.get(base);
-  if (program) return { path, run: program };
-  const folders = (env.get('PATH') ?? defaultPath).split(':', maxPathFolders);
-  for (const file of isPath ? [name] : folders.map((folder) => `${folder || '.'}/${name}`)) {
-    const entry = system.files.stat(resolvePath(cwd, file));
-    const data = entry && system.files.allows(entry, access.execute) ? entry.data : undefined;
-    if (data !== undefined) return { path: file, run: (task) => runFile(task, file, data) };
-    if (entry && isPath) return 'denied';
-  }
-  const command = commands.get(base);
-  const isMisplaced = command && !isProgramFolder(parentOf(resolvePath(cwd, path)));
-  if (name === '' || isMisplaced || !system.hasCommand(base)) return 'missing';
-  return { path, run: command ?? (() => Promise.reject(new NotSimulated(`the command ${base}`))) };
-}
-
-function runFile(task: Task, path: string, data: string): Promise<never> {
-  if (data.startsWith('\x7fELF')) throw new NotSimulated(`the program ${path}`);
-  const [interpreter, argument] = splitOnce(/^#! *([^\n]+)/.exec(data.slice(0, 256))?.[1] ?? 'sh', ' ');
-  return task.exec([interpreter, ...(argument?.trim() ? [argument.trim()] : []), path, ...task.args]);
+function connectStreams(task: Task, { stdin, stdout, stderr }: SpawnOptions): void {
+  task.setFile(0, { read: async (signal) => stdin?.read(signal) });
+  task.setFile(1, { write: (bytes, signal) => stdout.write(bytes, signal) });
+  task.setFile(2, { write: (bytes, signal) => stderr.write(bytes, signal) });
 }

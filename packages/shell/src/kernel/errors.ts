@@ -1,3 +1,6 @@
+/** The exit codes of a command that could not run. */
+export const exitCodes = { notExecutable: 126, notFound: 127, notSimulated: 127 };
+
 /** Ends a command with a message and an exit code. */
 export class CommandError extends Error {
   readonly code: number;
@@ -21,6 +24,7 @@ export class FatalError extends CommandError {
 /** The message names the missing feature: "the option -x of ls". */
 export class NotSimulated extends Error {}
 
+/** A write whose reader is gone. The process ends without a message, as it does after SIGPIPE. */
 export class BrokenPipe extends Error {}
 
 /** Adds the failed operation to the message of a FileError. */
@@ -28,6 +32,12 @@ export function withErrorPrefix<T>(prefix: string, operation: () => T): T {
   try {
     return operation();
   } catch (error) {
-    throw error instanceof FileError ? new FileError(`${prefix}: ${error.message}`) : error;
+    if (error instanceof FileError) throw new FileError(`${prefix}: ${error.message}`);
+    throw error;
   }
+}
+
+/** The most common prefix in the messages of busybox. */
+export function cannotOpen(name: string): string {
+  return `can't open '${name}'`;
 }

@@ -14,9 +14,15 @@ export interface Mount {
 
 export type User = { readonly uid: number; readonly gid: number; readonly groups: readonly number[] };
 
-export const access = { read: 4, write: 2, execute: 1 };
+/** The mount of a path, and the place of the path in the volume of that mount. */
+type Location = Mount & { key: string; inode: Inode | undefined };
+
+/** The permission bits that an operation needs. */
+export const access = { none: 0, read: 4, write: 2, execute: 1 };
+/** All devices share this entry, so its identity distinguishes a device from an empty file. */
 export const deviceEntry: Entry = { ...folderEntry, data: '', mode: 0o666 };
 const devices = ['null', 'zero', 'random', 'urandom', 'stdin', 'stdout', 'stderr'].map((name) => `/dev/${name}`);
+export const executeBits = 0o111;
 const setGroupBit = 0o2000;
 const stickyBit = 0o1000;
 const maxPathBytes = 1024;
@@ -25,7 +31,9 @@ const maxPathDepth = 32;
 /** The mounted volumes as one user sees them. The first mount is '/'. Failures are FileErrors. */
 export class FileSystem {
   readonly user: User;
+  /** Sorted by length, so that the last mount that contains a path is the innermost one. */
   readonly #mounts: readonly Mount[];
+  /** Mount points and devices, which always exist and cannot be removed. */
   readonly #fixedPaths: readonly string[];
   readonly #nowMs: () => number;
 
@@ -38,7 +46,7 @@ export class FileSystem {
     this.#fixedPaths = [...this.#mounts.map((mount) => mount.path), ...devices];
     for (const mount of this.#mounts) {
       const { volume, key, inode } = this.locate(mount.path);
-      if (!inode) volume.set(key, volume.inode('')!.entry);
+      if (!inode) volume.set(key, volume.rootEntry);
     }
   }
 
@@ -46,27 +54,33 @@ export class FileSystem {
   stat(name: string): Entry | undefined {
     const path = resolvePath('/', name);
     if (devices.includes(path)) return deviceEntry;
-    return this.locate(path).inode?.entry ?? (this.#isFixed(path) ? folderEntry : undefined);
+    const { inode } = this.locate(path);
+    if (inode) return inode.entry;
+    return this.#isFixed(path) ? folderEntry : undefined;
   }
 
-  locate(path: string): Mount & { key: string; inode: Inode | undefined } {
+  locate(path: string): Location {
+    // The mount '/' contains every path.
     const mount = this.#mounts.findLast((mount) => isWithin(path, mount.path))!;
-    const key = resolvePath('/', `${mount.subPath ?? ''}/${path.slice(mount.path.length)}`).slice(1);
+    const pathInMount = path.slice(mount.path.length);
+    const key = resolvePath('/', `${mount.subPath ?? ''}/${pathInMount}`).slice(1);
     return { ...mount, key, inode: mount.volume.inode(key) };
   }
 
-  allows({ mode, uid, gid, data }: Entry, wanted: number): boolean {
-    if (this.user.uid === 0) return wanted !== access.execute || data === undefined || (mode & 0o111) !== 0;
-    return ((mode >> (uid === this.user.uid ? 6 : this.#isMember(gid) ? 3 : 0)) & wanted) === wanted;
+  allows(entry: Entry, wanted: number): boolean {
+    if (this.user.uid !== 0) return (this.#permissions(entry) & wanted) === wanted;
+    // Root may do anything, except to run a file that nobody may run.
+    const runsFile = wanted === access.execute && entry.data !== undefined;
+    return !runsFile || (entry.mode & executeBits) !== 0;
   }
 
   /** Returns an entry that the user can reach, and access in the wanted way. */
-  require(path: string, wanted = 0): Entry {
+  require(path: string, wanted = access.none): Entry {
     checkLength(path);
     if (path !== '/') this.requireFolder(parentOf(path));
     const entry = this.stat(path);
     if (!entry) throw new FileError('No such file or directory');
-    if (wanted === access.write && entry !== deviceEntry) this.#writable(path);
+    if (wanted === access.write && entry !== deviceEntry) this.#requireWritableMount(path);
     if (!this.allows(entry, wanted)) throw new FileError('Permission denied');
     return entry;
   }
@@ -77,24 +91,28 @@ export class FileSystem {
     if (!this.allows(entry, wanted)) throw new FileError('Permission denied');
   }
 
+  /** Returns the sorted names in a folder. */
   list(path: string): string[] {
     this.requireFolder(path, access.read);
     const { volume, key } = this.locate(path);
-    const below = (prefix: string, paths: readonly string[]) =>
-      paths.filter((other) => other.startsWith(prefix)).map((other) => other.slice(prefix.length).split('/', 1)[0]!);
     const keys = Array.from(volume.entries(), ([other]) => other);
-    const names = [...below(joinPath(key, ''), keys), ...below(joinPath(path, ''), this.#fixedPaths)];
-    return [...new Set(names)].filter(Boolean).sort();
+    const names = [...namesIn(key, keys), ...namesIn(path, this.#fixedPaths)];
+    return [...new Set(names)].sort();
   }
 
+  /** Creates a file, or a folder if there is no `data`. */
   create(path: string, content: Pick<Entry, 'data' | 'mode'>): void {
     checkLength(path);
     this.requireFolder(parentOf(path));
     if (this.stat(path)) throw new FileError('File exists');
     const parent = this.require(parentOf(path), access.write);
-    const inherited = parent.mode & setGroupBit;
-    const mode = content.mode | (content.data === undefined ? inherited : 0);
-    const gid = inherited ? parent.gid : this.user.gid;
+    let { mode } = content;
+    let { gid } = this.user;
+    // A folder with this bit passes on its group, and passes on the bit to its subfolders.
+    if (parent.mode & setGroupBit) {
+      gid = parent.gid;
+      if (content.data === undefined) mode |= setGroupBit;
+    }
     const { volume, key } = this.locate(path);
     volume.set(key, { ...content, mode, uid: this.user.uid, gid, modifiedMs: this.#nowMs() });
   }
@@ -107,11 +125,11 @@ export class FileSystem {
     this.require(path, access.write);
     const store = (data: string) => volume.update(inode, { ...inode.entry, data, modifiedMs: this.#nowMs() });
     if (!keepsContent) store('');
-    // Copying the file whenever it has grown by 4% bounds both the number of its pieces and the time for copies.
-    const sizeClass = (data = '') => Math.floor(16 * Math.log2(data.length));
     return (bytes) => {
-      const data = (inode.entry.data ?? '') + compact(bytes);
-      store(sizeClass(data) === sizeClass(inode.entry.data) ? data : compact(data));
+      const old = inode.entry.data ?? '';
+      const data = old + compact(bytes);
+      // Copying the file once in each size class bounds both the number of its pieces and the time for copies.
+      store(sizeClass(data) === sizeClass(old) ? data : compact(data));
     };
   }
 
@@ -119,43 +137,66 @@ export class FileSystem {
   change(path: string, changes: Partial<Omit<Entry, 'data'>>): void {
     const old = this.require(path);
     if (old === deviceEntry) return;
-    const { volume, key } = this.#writable(path);
+    const { volume, key } = this.#requireWritableMount(path);
     const entry = { ...old, ...changes };
-    const keepsOwner = entry.uid === old.uid && (entry.gid === old.gid || this.#isMember(entry.gid));
-    if (this.user.uid !== 0 && !(old.uid === this.user.uid && keepsOwner)) {
+    if (!this.#mayChange(old, entry)) {
       if (changes.modifiedMs === undefined) throw new FileError('Operation not permitted');
+      // Write access is enough to set the time.
       this.require(path, access.write);
     }
     volume.set(key, entry);
   }
 
+  /** Removes a file or an empty folder. */
   remove(path: string): void {
-    const { volume, key } = this.#removable(path);
-    if (this.stat(path)?.data === undefined && this.list(path).length > 0) throw new FileError('Directory not empty');
+    const { volume, key } = this.#requireRemovable(path);
+    const isFolder = this.stat(path)?.data === undefined;
+    if (isFolder && this.list(path).length > 0) throw new FileError('Directory not empty');
     volume.delete(key);
   }
 
+  /** Renames a file within a volume. Between volumes, the file is copied and then removed. */
   moveFile(from: string, to: string): void {
-    const source = this.#removable(from);
-    const { volume, key, inode } = this.locate(to);
-    if (inode === source.inode) return;
+    const source = this.#requireRemovable(from);
+    const target = this.locate(to);
+    if (target.inode === source.inode) return;
     if (this.stat(to)) this.remove(to);
-    this.create(to, volume === source.volume ? { data: '', mode: 0 } : this.require(from, access.read));
-    if (volume !== source.volume) return source.volume.delete(source.key);
-    volume.delete(key);
-    volume.rename(source.key, key);
+    if (target.volume !== source.volume) {
+      this.create(to, this.require(from, access.read));
+      source.volume.delete(source.key);
+      return;
+    }
+    // An empty placeholder proves that the user may create the file.
+    this.create(to, { data: '', mode: 0 });
+    target.volume.delete(target.key);
+    target.volume.rename(source.key, target.key);
   }
 
-  #removable(path: string) {
+  /** Returns the three bits of a mode that apply to the user: those of the owner, the group or the others. */
+  #permissions({ mode, uid, gid }: Entry): number {
+    if (uid === this.user.uid) return (mode >> 6) & 0o7;
+    if (this.#isMember(gid)) return (mode >> 3) & 0o7;
+    return mode & 0o7;
+  }
+
+  /** An owner may change an entry, but only root may give it to another user or to a foreign group. */
+  #mayChange(old: Entry, changed: Entry): boolean {
+    if (this.user.uid === 0) return true;
+    if (old.uid !== this.user.uid || changed.uid !== old.uid) return false;
+    return changed.gid === old.gid || this.#isMember(changed.gid);
+  }
+
+  #requireRemovable(path: string): Location {
     const entry = this.require(path);
     const parent = this.require(parentOf(path), access.write);
+    // In a sticky folder such as /tmp, users cannot remove the files of other users.
     const isOwner = [0, entry.uid, parent.uid].includes(this.user.uid);
     if (parent.mode & stickyBit && !isOwner) throw new FileError('Operation not permitted');
     if (this.#isFixed(path)) throw new FileError('Device or resource busy');
     return this.locate(path);
   }
 
-  #writable(path: string) {
+  #requireWritableMount(path: string): Location {
     const place = this.locate(path);
     if (place.readOnly) throw new FileError('Read-only file system');
     return place;
@@ -170,7 +211,22 @@ export class FileSystem {
   }
 }
 
+/** Returns the first name below a folder for each path that is in that folder. */
+function namesIn(folder: string, paths: readonly string[]): string[] {
+  const prefix = joinPath(folder, '');
+  return paths
+    .filter((path) => path.startsWith(prefix))
+    .flatMap((path) => path.slice(prefix.length).split('/', 1))
+    .filter((name) => name !== '');
+}
+
+/** Each class is about 4% larger than the one before. */
+function sizeClass(data: string): number {
+  return Math.floor(16 * Math.log2(data.length));
+}
+
 function checkLength(path: string): void {
-  if (path.length > maxPathBytes || path.split('/').length > maxPathDepth + 1)
+  if (path.length > maxPathBytes || path.split('/').length > maxPathDepth + 1) {
     throw new FileError('File name too long');
+  }
 }

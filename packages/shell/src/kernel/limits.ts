@@ -24,12 +24,19 @@ export class Space {
 
   /** Returns false, and takes nothing, if too little is left. A negative amount gives bytes back. */
   take(bytes: number): boolean {
-    if (this.#usedBytes + bytes > this.#maxBytes || this.#parent?.take(bytes) === false) return false;
+    if (this.#usedBytes + bytes > this.#maxBytes) return false;
+    if (this.#parent && !this.#parent.take(bytes)) return false;
     this.#usedBytes += bytes;
     return true;
   }
 }
 
+/** Ends the script if a single value has grown too large. */
 export function checkSize(bytes: number, maxBytes = maxValueBytes): void {
   if (bytes > maxBytes) throw new FatalError('out of memory');
+}
+
+/** Returns the memory that a list of strings counts for. */
+export function sizeOf(items: readonly string[]): number {
+  return items.reduce((sum, item) => sum + item.length + itemBytes, 0);
 }

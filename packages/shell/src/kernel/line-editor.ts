@@ -1,6 +1,39 @@
+import { afterLast } from './bytes.ts';
+
 const maxLineLength = 4096;
 const maxHistory = 100;
 const maxListed = 200;
+
+const eraseBelow = '\x1b[J';
+export const clearScreen = `\x1b[H${eraseBelow}`;
+/** A sequence such as a color, which takes no room on the screen. */
+const controlSequence = /\x1b\[[\d;]*[@-~]/g;
+/** Other characters could be syntax of the shell, or of the screen. */
+const harmlessWord = /^[\w@%+=:,./-]+$/;
+
+/** Terminals send some keys in several ways. '[' stands for the start of an escape sequence, `ESC [` or `ESC O`. */
+const keyNames = new Map(
+  Object.entries({
+    '\x7f': 'Backspace',
+    '\b': 'Backspace',
+    '\x04': 'Delete',
+    '[3~': 'Delete',
+    '\x15': 'Ctrl-U',
+    '\x0b': 'Ctrl-K',
+    '\x17': 'Ctrl-W',
+    '\x0c': 'Ctrl-L',
+    '\x01': 'Home',
+    '[H': 'Home',
+    '[1~': 'Home',
+    '\x05': 'End',
+    '[F': 'End',
+    '[4~': 'End',
+    '[A': 'Up',
+    '[B': 'Down',
+    '[C': 'Right',
+    '[D': 'Left',
+  } as const),
+);
 
 /** The line that is being typed. Each method that changes it returns the output that updates the screen. */
 export class LineEditor {
@@ -11,7 +44,7 @@ export class LineEditor {
   #cursor = 0;
   /** The line being typed, and then the earlier lines from the newest to the oldest. */
   #history = [''];
-  #recalled = 0;
+  #historyIndex = 0;
 
   /** @param columns returns the width of the screen, or Infinity if it is unknown */
   constructor(columns: () => number) {
@@ -29,15 +62,21 @@ export class LineEditor {
   /** Follows the output of processes, to know the column in which the line begins. */
   noteOutput(text: string): void {
     const all = (this.#prompt + text).slice(-maxLineLength);
-    this.#prompt = all.slice(Math.max(all.lastIndexOf('\n'), all.lastIndexOf('\r')) + 1);
+    const lastBreak = Math.max(all.lastIndexOf('\n'), all.lastIndexOf('\r'));
+    this.#prompt = all.slice(lastBreak + 1);
   }
 
   /** Returns the line, and begins a new one. */
   take({ remembers = false } = {}): string {
-    const line = this.#line.splice(0).join('');
-    if (remembers && line && line !== this.#history[1])
+    const line = this.#line.join('');
+    const isRepeated = line === this.#history[1];
+    if (remembers && line !== '' && !isRepeated) {
       this.#history = ['', line, ...this.#history.slice(1, maxHistory)];
-    [this.#cursor, this.#recalled, this.#prompt] = [0, 0, ''];
+    }
+    this.#line = [];
+    this.#cursor = 0;
+    this.#historyIndex = 0;
+    this.#prompt = '';
     return line;
   }
 
@@ -48,64 +87,101 @@ export class LineEditor {
   press(key: string): string {
     const cursor = this.#cursor;
     const end = this.#line.length;
-    const is = (...keys: string[]) => keys.includes(key.replace(/^\x1b[[O]/, '['));
-    if (is('\x7f', '\b')) return this.#replace(Math.max(0, cursor - 1), cursor);
-    if (is('\x04', '[3~')) return this.#replace(cursor, cursor + 1);
-    if (is('\x15')) return this.#replace(0, cursor);
-    if (is('\x0b')) return this.#replace(cursor, end);
-    if (is('\x0c')) return this.#drawAfter('\x1b[H\x1b[J');
-    if (is('\x01', '[H', '[1~')) return this.#move(0);
-    if (is('\x05', '[F', '[4~')) return this.#move(end);
-    if (is('[D')) return this.#move(Math.max(0, cursor - 1));
-    if (is('[C')) return this.#move(Math.min(end, cursor + 1));
-    if (is('\x17')) {
-      const wordEnd = this.#line.findLastIndex((character, index) => index < cursor && character !== ' ');
-      return this.#replace(wordEnd < 0 ? 0 : this.#line.lastIndexOf(' ', wordEnd) + 1, cursor);
+    switch (keyNames.get(key.replace(/^\x1b[[O]/, '['))) {
+      case 'Backspace':
+        return this.#replace(Math.max(0, cursor - 1), cursor);
+      case 'Delete':
+        return this.#replace(cursor, cursor + 1);
+      case 'Ctrl-U':
+        return this.#replace(0, cursor);
+      case 'Ctrl-K':
+        return this.#replace(cursor, end);
+      case 'Ctrl-W':
+        return this.#replace(this.#startOfPreviousWord(), cursor);
+      case 'Ctrl-L':
+        return this.#drawAfter(clearScreen);
+      case 'Home':
+        return this.#move(0);
+      case 'End':
+        return this.#move(end);
+      case 'Left':
+        return this.#move(Math.max(0, cursor - 1));
+      case 'Right':
+        return this.#move(Math.min(end, cursor + 1));
+      case 'Up':
+        return this.#recall(Math.min(this.#history.length - 1, this.#historyIndex + 1));
+      case 'Down':
+        return this.#recall(Math.max(0, this.#historyIndex - 1));
     }
-    if (is('[A', '[B')) {
-      if (this.#recalled === 0) this.#history[0] = this.#line.join('');
-      this.#recalled = Math.max(0, Math.min(this.#history.length - 1, this.#recalled + (is('[A') ? 1 : -1)));
-      return this.#replace(0, end, this.#history[this.#recalled]);
-    }
-    return (key >= ' ' || key === '\t') && end < maxLineLength ? this.#replace(cursor, cursor, key) : '';
+    const isPrintable = key >= ' ' || key === '\t';
+    if (!isPrintable || end >= maxLineLength) return '';
+    return this.#replace(cursor, cursor, key);
   }
 
   /** Extends the word before the cursor as far as the matching words agree. If they do not, lists them. */
   complete(words: readonly string[]): string {
-    const typed = this.beforeCursor.split(' ').at(-1)!;
-    // Other characters could be syntax of the shell, or of the screen.
-    const matches = [...new Set(words)].filter((word) => word.startsWith(typed) && /^[\w@%+=:,./-]+$/.test(word));
-    let common = matches.sort()[0];
-    if (common === undefined || this.#line.length >= maxLineLength) return '';
-    while (!matches.at(-1)!.startsWith(common)) common = common.slice(0, -1);
+    const typed = afterLast(this.beforeCursor, ' ');
+    const matches = [...new Set(words)].filter((word) => word.startsWith(typed) && harmlessWord.test(word)).sort();
+    if (matches.length === 0 || this.#line.length >= maxLineLength) return '';
+    const common = matches.reduce(commonPrefix);
     if (matches.length > 1 && common === typed) return this.#drawAfter(`\n${matches.slice(0, maxListed).join('  ')}\n`);
     const space = matches.length === 1 && !common.endsWith('/') ? ' ' : '';
     return this.#replace(this.#cursor, this.#cursor, common.slice(typed.length) + space);
   }
 
+  #startOfPreviousWord(): number {
+    const wordEnd = this.#line.findLastIndex((character, index) => index < this.#cursor && character !== ' ');
+    return wordEnd < 0 ? 0 : this.#line.lastIndexOf(' ', wordEnd) + 1;
+  }
+
+  /** Shows a line of the history. The line that was being typed is kept for the way back. */
+  #recall(index: number): string {
+    if (this.#historyIndex === 0) this.#history[0] = this.#line.join('');
+    this.#historyIndex = index;
+    return this.#replace(0, this.#line.length, this.#history[index]);
+  }
+
+  /** Prints a text after the line, and then the prompt and the line again. */
   #drawAfter(text: string): string {
     const cursor = this.#cursor;
     const toEnd = this.moveToEnd();
     this.#cursor = 0;
-    return toEnd + text + this.#prompt + this.moveToEnd() + this.#move(cursor);
+    const wholeLine = this.moveToEnd();
+    const backToCursor = this.#move(cursor);
+    return toEnd + text + this.#prompt + wholeLine + backToCursor;
   }
 
   #replace(start: number, end: number, text = ''): string {
     const toStart = this.#move(start);
     const added = Array.from(text);
-    const erase = this.#line.splice(start, end - start, ...added).length > 0 ? '\x1b[J' : '';
-    return toStart + this.moveToEnd() + erase + this.#move(start + added.length);
+    const removed = this.#line.splice(start, end - start, ...added);
+    const restOfLine = this.moveToEnd();
+    const erase = removed.length > 0 ? eraseBelow : '';
+    const backToCursor = this.#move(start + added.length);
+    return toStart + restOfLine + erase + backToCursor;
   }
 
+  /** Moves the cursor: forward by printing the line again, and backward with control characters. */
   #move(to: number): string {
     const from = this.#cursor;
     const columns = this.#columns();
     this.#cursor = to;
-    const start = this.#prompt.replaceAll(/\x1b\[[\d;]*[@-~]/g, '').length;
-    const column = (start + to) % columns;
-    // After the last column, the cursor stays in its row until another character arrives.
-    if (to > from) return this.#line.slice(from, to).join('') + (column === 0 ? `${this.#line[to] ?? ' '}\r` : '');
-    const rows = Math.floor((start + from) / columns) - Math.floor((start + to) / columns);
-    return rows === 0 ? '\b'.repeat(from - to) : `\x1b[${rows}A\x1b[${column + 1}G`;
+    const promptWidth = this.#prompt.replaceAll(controlSequence, '').length;
+    const column = (promptWidth + to) % columns;
+    if (to > from) {
+      // After the last column, the cursor stays in its row until another character arrives.
+      const wrap = column === 0 ? `${this.#line[to] ?? ' '}\r` : '';
+      return this.#line.slice(from, to).join('') + wrap;
+    }
+    const rowOf = (position: number) => Math.floor((promptWidth + position) / columns);
+    const rowsUp = rowOf(from) - rowOf(to);
+    if (rowsUp === 0) return '\b'.repeat(from - to);
+    return `\x1b[${rowsUp}A\x1b[${column + 1}G`;
   }
+}
+
+function commonPrefix(a: string, b: string): string {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length++;
+  return a.slice(0, length);
 }

@@ -1,3 +1,4 @@
+import { Condition } from './condition.ts';
 import { BrokenPipe } from './errors.ts';
 
 export interface Input {
@@ -23,6 +24,7 @@ export const pipeBytes = 16 * 1024;
 /** A bounded buffer. Writes wait while the buffer is full, and keep their order even if nobody awaits them. */
 export class Pipe implements Input, Output {
   readonly #changed = new Condition();
+  /** The rest of each write that does not fit into the buffer yet, oldest first. */
   readonly #waiting = new Set<{ bytes: string }>();
   #buffer = '';
   #isEnded = false;
@@ -64,6 +66,7 @@ export class Pipe implements Input, Output {
     this.end();
   }
 
+  /** Moves as much of the waiting writes into the buffer as fits. */
   #fill(): void {
     for (const rest of this.#waiting) {
       const free = pipeBytes - this.#buffer.length;
@@ -74,8 +77,15 @@ export class Pipe implements Input, Output {
   }
 }
 
+/** Returns both ends of a new connection. */
 export function socketPair(): [Socket, Socket] {
-  const socket = (incoming: Pipe, outgoing: Pipe): Socket => ({
+  const first = new Pipe();
+  const second = new Pipe();
+  return [socketOf(first, second), socketOf(second, first)];
+}
+
+function socketOf(incoming: Pipe, outgoing: Pipe): Socket {
+  return {
     read: (signal) => incoming.read(signal),
     write: (bytes, signal) => outgoing.write(bytes, signal),
     end: () => outgoing.end(),
@@ -83,35 +93,5 @@ export function socketPair(): [Socket, Socket] {
       outgoing.end();
       incoming.close();
     },
-  });
-  const first = new Pipe();
-  const second = new Pipe();
-  return [socket(first, second), socket(second, first)];
-}
-
-/** Wakes all waiters, which then check their condition again. */
-export class Condition {
-  readonly #waiters = new Set<() => void>();
-
-  wait(signal: AbortSignal): Promise<void> {
-    return new Promise((resolve, reject) => {
-      signal.throwIfAborted();
-      const wake = () => {
-        this.#waiters.delete(wake);
-        signal.removeEventListener('abort', wake);
-        if (signal.aborted) reject(signal.reason);
-        else resolve();
-      };
-      this.#waiters.add(wake);
-      signal.addEventListener('abort', wake);
-    });
-  }
-
-  notify(): void {
-    for (const wake of this.#waiters) wake();
-  }
-}
-
-export function untilAborted(signal: AbortSignal): Promise<never> {
-  return new Condition().wait(signal) as Promise<never>;
+  };
 }

@@ -1,18 +1,24 @@
 import { compact } from './bytes.ts';
-import { BrokenPipe, CommandError, FatalError, FileError, NotSimulated } from './errors.ts';
+import { untilAborted } from './condition.ts';
+import { BrokenPipe, CommandError, exitCodes, FatalError, FileError, NotSimulated } from './errors.ts';
 import type { FileSystem } from './file-system.ts';
-import { chunkBytes, itemBytes, Space } from './limits.ts';
+import { chunkBytes, itemBytes, sizeOf, Space } from './limits.ts';
 import { baseName, resolvePath } from './paths.ts';
-import { type Input, type Output, untilAborted } from './streams.ts';
+import { exitCodeForSignal, type SignalName } from './signals.ts';
+import type { Input, Output } from './streams.ts';
 import type { Process, SpawnOptions, System } from './system.ts';
 
 /** A command without a result exits with `task.status`. */
 export type Command = (task: Task) => Promise<number | void>;
 
+/** The result of looking for a program by its name. */
+export type Lookup = { path: string; run: Command } | 'missing' | 'denied';
+
 /** An open file, pipe or terminal. Processes share it, and the last one closes it. */
 export interface OpenFile extends Partial<Input>, Partial<Output> {
   /** Bytes that were read ahead, and belong to the next reader. */
   unread?: string;
+  /** The number of descriptors that refer to the file, in all processes. */
   references?: number;
   readonly isTerminal?: boolean;
   onClose?(): void;
@@ -23,33 +29,42 @@ export interface Kernel {
   readonly system: System;
   readonly tasks: Map<number, Task>;
   lastPid: number;
-  find(name: string, from: Pick<Task, 'env' | 'cwd'>): { path: string; run: Command } | 'missing' | 'denied';
+  find(name: string, from: Pick<Task, 'env' | 'cwd'>): Lookup;
 }
 
 /** A spawned process and its descendants. */
 export type Session = Pick<SpawnOptions, 'step' | 'onNotSimulated'> & { onBug(error: unknown): void };
 
-export const signals = { HUP: 1, INT: 2, QUIT: 3, ABRT: 6, KILL: 9, USR1: 10, USR2: 12, PIPE: 13, ALRM: 14, TERM: 15 };
-export type SignalName = keyof typeof signals;
+export const initPid = 1;
+/** The process group of background jobs and daemons. */
+export const backgroundGroup = 0;
 
 const maxTasks = 128;
 const maxTaskBytes = 16 * 1024 * 1024;
+/** The memory of a process that holds no data. */
 const taskBytes = 4096;
 /** Timers of JavaScript overflow after 24 days. */
 const maxTimerMs = 2 ** 31 - 1;
 const ended = new Error('the process has ended');
 
-/** A process. `end` releases everything at once. The command then unwinds, because its next operation throws. */
+/**
+ * A process. A command reaches files, time and other processes only through its task.
+ *
+ * - `end` releases everything at once. The command then unwinds, because its next operation throws.
+ * - A loop that neither reads nor writes must call `work`, so that the host can pause or kill the process.
+ * - Data that grows with the input must be counted with `hold` or `allocate`, or be limited with `checkSize`.
+ */
 export class Task implements Process {
   readonly kernel: Kernel;
   readonly session: Session;
   readonly pid: number;
   parentPid = 0;
-  /** Ctrl-C goes to the newest group of a session. Background jobs have the group 0. */
+  /** Ctrl-C goes to the newest group of a session. */
   group: number;
   command: readonly string[] = [];
   env = new Map<string, string>();
   cwd = '/';
+  /** The exit code so far, for a command that continues after a failure. */
   status = 0;
   killedBy: SignalName | undefined;
   /** A shell saves redirected files under negative numbers, which children do not inherit. */
@@ -62,15 +77,19 @@ export class Task implements Process {
   readonly stdin: Input = { read: (signal) => this.read(this.file(0), signal) };
   readonly #memory: Space;
   #heldBytes = 0;
+  /** The work since the last call of the host's `step`. */
   #workBytes = 0;
 
-  constructor(kernel: Kernel, session: Session, pid = ++kernel.lastPid) {
+  /** @param pid defaults to the next unused number */
+  constructor(kernel: Kernel, session: Session, pid = nextPid(kernel)) {
     this.kernel = kernel;
     this.session = session;
-    this.pid = this.group = pid;
+    this.pid = pid;
+    this.group = pid;
     this.#memory = new Space(maxTaskBytes, kernel.system.memory);
-    if (kernel.tasks.size >= maxTasks || !this.#memory.take(taskBytes))
+    if (kernel.tasks.size >= maxTasks || !this.#memory.take(taskBytes)) {
       throw new FatalError("can't fork: Resource temporarily unavailable");
+    }
     kernel.tasks.set(pid, this);
   }
 
@@ -86,6 +105,7 @@ export class Task implements Process {
     return this.kernel.system;
   }
 
+  /** Throws after the end of the process, so that a killed command changes no more files. */
   get files(): FileSystem {
     this.signal.throwIfAborted();
     return this.system.files;
@@ -95,58 +115,91 @@ export class Task implements Process {
   fork(run: Command): Task {
     this.signal.throwIfAborted();
     const child = new Task(this.kernel, this.session);
-    const { command, env, cwd, group } = this;
-    Object.assign(child, { command, env, cwd, group, parentPid: this.pid });
-    for (const [number, file] of this.descriptors) if (number >= 0) child.setFile(number, file);
-    for (const [name, handler] of this.handlers) if (handler === 'ignore') child.handlers.set(name, handler);
+    child.parentPid = this.pid;
+    child.command = this.command;
+    child.env = this.env;
+    child.cwd = this.cwd;
+    child.group = this.group;
+    for (const [number, file] of this.descriptors) {
+      if (number >= 0) child.setFile(number, file);
+    }
+    for (const [name, handler] of this.handlers) {
+      if (handler === 'ignore') child.handlers.set(name, handler);
+    }
     child.start(run);
     return child;
   }
 
+  /** Runs a command, and then ends the process with its exit code. The command never begins during this call. */
   start(run: Command): void {
-    const finish = async (error: unknown) => {
+    const toExitCode = async (error: unknown) => {
       this.signal.throwIfAborted();
-      if (error instanceof BrokenPipe) return 128 + signals.PIPE;
+      if (error instanceof BrokenPipe) return exitCodeForSignal('PIPE');
       return this.report(error, this.name);
     };
     Promise.resolve()
       .then(() => this.work())
       .then(() => run(this))
-      .catch(finish)
+      .catch(toExitCode)
       .then((code) => this.end(code ?? this.status))
-      .catch((error: unknown) => this.signal.aborted || this.session.onBug(error));
+      .catch((error: unknown) => {
+        // A killed command unwinds with an error, which is no bug.
+        if (!this.signal.aborted) this.session.onBug(error);
+      });
   }
 
   /** Replaces the program. The promise never settles, so the garbage collector frees the state of the caller. */
   exec(command: readonly string[]): Promise<never> {
-    const found = this.kernel.find(command[0]!, this);
-    if (found === 'missing') throw new CommandError(`can't execute '${command[0]}': No such file or directory`, 127);
-    if (found === 'denied') throw new CommandError(`can't execute '${command[0]}': Permission denied`, 126);
-    const documents = this.descriptors.values().map((file) => file.unread ?? '');
-    this.allocate(taskBytes + sizeOf([...command, ...documents, ...[...this.env].flat()]) - this.#memory.usedBytes);
+    const [program = ''] = command;
+    const found = this.kernel.find(program, this);
+    if (found === 'missing') {
+      throw new CommandError(`can't execute '${program}': No such file or directory`, exitCodes.notFound);
+    }
+    if (found === 'denied') {
+      throw new CommandError(`can't execute '${program}': Permission denied`, exitCodes.notExecutable);
+    }
+
+    // Only the arguments, the environment and unread input, such as a here-document, stay in memory.
+    const unread = this.descriptors.values().map((file) => file.unread ?? '');
+    const environment = [...this.env].flat();
+    const keptBytes = taskBytes + sizeOf([...command, ...unread, ...environment]);
+    this.allocate(keptBytes - this.#memory.usedBytes);
+    this.#heldBytes = 0;
+
     this.command = command.map(compact);
-    this.#heldBytes = this.status = 0;
-    for (const number of this.descriptors.keys()) if (number < 0) this.setFile(number, undefined);
-    for (const [name, handler] of this.handlers) if (handler !== 'ignore') this.handlers.delete(name);
+    this.status = 0;
+    for (const number of this.descriptors.keys()) {
+      if (number < 0) this.setFile(number, undefined);
+    }
+    for (const [name, handler] of this.handlers) {
+      if (handler !== 'ignore') this.handlers.delete(name);
+    }
     this.start(found.run);
     return new Promise(() => {});
   }
 
+  /** Delivers a signal. As in Linux, process 1 only receives the signals that it handles. */
   kill(name: SignalName): void {
     const handler = name === 'KILL' ? undefined : this.handlers.get(name);
     if (this.signal.aborted || handler === 'ignore') return;
-    if (handler || this.pid === 1) return handler?.();
-    this.killedBy = name;
-    this.end(128 + signals[name]);
+    if (handler) {
+      handler();
+    } else if (this.pid !== initPid) {
+      this.killedBy = name;
+      this.end(exitCodeForSignal(name));
+    }
   }
 
-  end(code = 128 + signals.KILL): void {
+  /** Ends the process at once. The end of process 1 ends all others. */
+  end(code = exitCodeForSignal('KILL')): void {
     if (this.signal.aborted) return;
     this.kernel.tasks.delete(this.pid);
     this.#memory.take(-this.#memory.usedBytes);
     this.#controller.abort(ended);
     for (const number of this.descriptors.keys()) this.setFile(number, undefined);
-    if (this.pid === 1) for (const task of this.kernel.tasks.values()) task.end();
+    if (this.pid === initPid) {
+      for (const task of this.kernel.tasks.values()) task.end();
+    }
     this.#exit.resolve(code & 255);
   }
 
@@ -181,6 +234,7 @@ export class Task implements Process {
     this.#heldBytes += bytes;
   }
 
+  /** Runs a function, and then gives back the memory that the function took with `hold`. */
   async scope<T>(run: () => Promise<T>): Promise<T> {
     const before = this.#heldBytes;
     try {
@@ -194,6 +248,7 @@ export class Task implements Process {
     if (ms > 0) await this.withTimeout(ms, untilAborted);
   }
 
+  /** Runs a function with a signal that aborts after a time, or when `outer` aborts. The latter case rejects. */
   async withTimeout<T>(
     ms: number,
     run: (signal: AbortSignal) => Promise<T>,
@@ -221,6 +276,7 @@ export class Task implements Process {
     }
   }
 
+  /** Returns the absolute path for a name that the user gave. */
   path(name: string): string {
     if (name === '') throw new FileError('No such file or directory');
     const path = resolvePath(this.cwd, name);
@@ -229,10 +285,12 @@ export class Task implements Process {
     return path;
   }
 
+  /** A closed descriptor gives a file that can neither be read nor written. */
   file(number: number): OpenFile {
     return this.descriptors.get(number) ?? {};
   }
 
+  /** Points a descriptor at a file, or closes the descriptor. */
   setFile(number: number, file: OpenFile | undefined): void {
     const old = this.descriptors.get(number);
     this.descriptors.delete(number);
@@ -240,9 +298,13 @@ export class Task implements Process {
       file.references = (file.references ?? 0) + 1;
       this.descriptors.set(number, file);
     }
-    if (old?.references && --old.references === 0) old.onClose?.();
+    if (old?.references) {
+      old.references--;
+      if (old.references === 0) old.onClose?.();
+    }
   }
 
+  /** Returns at most one chunk, or undefined at the end of the file. */
   async read(file: OpenFile, signal = this.signal): Promise<string | undefined> {
     await this.work(itemBytes);
     if (!file.read && file.unread === undefined) throw new FileError('read error: Bad file descriptor');
@@ -266,7 +328,9 @@ export class Task implements Process {
         await file.write(chunk, this.signal);
       } catch (error) {
         if (error instanceof FileError) throw new FileError(`write error: ${error.message}`);
-        throw this.handlers.has('PIPE') ? new FileError('write error: Broken pipe') : new BrokenPipe('broken pipe');
+        // Any other failure means that the reader is gone. Only a process that handles SIGPIPE survives that.
+        if (this.handlers.has('PIPE')) throw new FileError('write error: Broken pipe');
+        throw new BrokenPipe('broken pipe');
       }
     }
   }
@@ -286,10 +350,13 @@ export class Task implements Process {
 
   /** Reports the failure of a command, and returns its exit code. Other errors are thrown again. */
   async report(error: unknown, prefix: string): Promise<number> {
-    if (error instanceof NotSimulated) this.notSimulated(error.message);
-    else if (error instanceof CommandError) await this.printError(`${prefix}: ${error.message}\n`);
-    else throw error;
-    return error instanceof CommandError ? error.code : 127;
+    if (error instanceof NotSimulated) {
+      this.notSimulated(error.message);
+      return exitCodes.notSimulated;
+    }
+    if (!(error instanceof CommandError)) throw error;
+    await this.printError(`${prefix}: ${error.message}\n`);
+    return error.code;
   }
 
   /** Runs an operation on one of several files. After a FileError, the command continues, and fails at its end. */
@@ -305,6 +372,7 @@ export class Task implements Process {
   }
 }
 
-export function sizeOf(items: readonly string[]): number {
-  return items.reduce((sum, item) => sum + item.length + itemBytes, 0);
+function nextPid(kernel: Kernel): number {
+  kernel.lastPid++;
+  return kernel.lastPid;
 }

@@ -1,7 +1,7 @@
 import { compact } from './bytes.ts';
+import { Condition } from './condition.ts';
 import { FileError } from './errors.ts';
 import { Space } from './limits.ts';
-import { Condition } from './streams.ts';
 
 /** A file, or a folder if there is no `data`. Entries can be stored as JSON. */
 export interface Entry {
@@ -15,6 +15,7 @@ export interface Entry {
 /** The identity of a file, which stays the same when an open file is renamed. */
 export type Inode = { entry: Entry; isRemoved: boolean };
 
+/** The space of an entry, in addition to its data. */
 const entryBytes = 512;
 const maxFileBytes = 64 * 1024 * 1024;
 /** A removed file is outside the budget, so only a small one stays readable for a process that has it open. */
@@ -24,13 +25,18 @@ export const folderEntry: Entry = { mode: 0o755, uid: 0, gid: 0, modifiedMs: 0 }
 /** A tree of files without permission checks. Paths are relative ('a/b'). The root is '', and starts with mode 0777. */
 export class Volume {
   readonly changed = new Condition();
-  readonly #inodes = new Map<string, Inode>([['', emptyRoot()]]);
+  #root = emptyRoot();
+  readonly #inodes = new Map<string, Inode>([['', this.#root]]);
   readonly #space: Space;
   readonly #onChange: (() => void) | undefined;
 
   constructor(space: Space, onChange?: () => void) {
     this.#space = new Space(Infinity, space);
     this.#onChange = onChange;
+  }
+
+  get rootEntry(): Entry {
+    return this.#root.entry;
   }
 
   /** Lists the root and all other entries, each folder before its content. */
@@ -48,42 +54,64 @@ export class Volume {
     if (inode) return this.update(inode, entry);
     const parent = path.slice(0, Math.max(0, path.lastIndexOf('/')));
     if (!this.#inodes.has(parent)) this.set(parent, { ...folderEntry, modifiedMs: entry.modifiedMs });
-    this.#change(entryBytes + size(entry), () => this.#inodes.set(compact(path), { entry, isRemoved: false }));
+    this.#takeSpace(entryBytes + dataBytes(entry));
+    this.#inodes.set(compact(path), { entry, isRemoved: false });
+    this.#notify();
   }
 
+  /** Replaces an entry. Changes to a removed file are discarded. */
   update(inode: Inode, entry: Entry): void {
-    if (size(entry) > maxFileBytes) throw new FileError('No space left on device');
-    if (!inode.isRemoved) this.#change(size(entry) - size(inode.entry), () => (inode.entry = entry));
+    if (dataBytes(entry) > maxFileBytes) throw new FileError('No space left on device');
+    if (inode.isRemoved) return;
+    this.#takeSpace(dataBytes(entry) - dataBytes(inode.entry));
+    inode.entry = entry;
+    this.#notify();
   }
 
   /** Renames a file. The new path must be free. */
   rename(from: string, to: string): void {
-    this.#change(0, () => this.#inodes.set(compact(to), this.#inodes.get(from)!).delete(from));
+    const inode = this.#inodes.get(from);
+    if (!inode) throw new FileError('No such file or directory');
+    this.#inodes.set(compact(to), inode);
+    this.#inodes.delete(from);
+    this.#notify();
   }
 
   /** Removes a file or an empty folder. */
   delete(path: string): void {
     const inode = this.#inodes.get(path);
     if (!inode) return;
-    this.#change(-entryBytes - size(inode.entry), () => this.#inodes.delete(path));
+    this.#takeSpace(-entryBytes - dataBytes(inode.entry));
+    this.#inodes.delete(path);
+    this.#notify();
     inode.isRemoved = true;
-    if (size(inode.entry) > maxRemovedBytes) inode.entry = folderEntry;
+    if (dataBytes(inode.entry) > maxRemovedBytes) inode.entry = folderEntry;
   }
 
   /** Removes everything, and gives the space back. */
   clear(): void {
     for (const inode of this.#inodes.values()) inode.isRemoved = true;
     this.#inodes.clear();
-    this.#change(-this.#space.usedBytes, () => this.#inodes.set('', emptyRoot()));
+    this.#takeSpace(-this.#space.usedBytes);
+    this.#root = emptyRoot();
+    this.#inodes.set('', this.#root);
+    this.#notify();
   }
 
-  #change(bytes: number, apply: () => unknown): void {
+  #takeSpace(bytes: number): void {
     if (!this.#space.take(bytes)) throw new FileError('No space left on device');
-    apply();
+  }
+
+  #notify(): void {
     this.changed.notify();
     this.#onChange?.();
   }
 }
 
-const size = (entry: Entry) => entry.data?.length ?? 0;
-const emptyRoot = (): Inode => ({ entry: { ...folderEntry, mode: 0o777 }, isRemoved: false });
+function dataBytes(entry: Entry): number {
+  return entry.data?.length ?? 0;
+}
+
+function emptyRoot(): Inode {
+  return { entry: { ...folderEntry, mode: 0o777 }, isRemoved: false };
+}

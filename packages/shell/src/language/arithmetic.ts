@@ -1,62 +1,99 @@
 import type { ArithmeticBinary, ArithmeticExpression } from 'unbash';
-import { calculate } from '../commands/expressions.ts';
-import { parseInteger } from '../commands/printf.ts';
 import { FatalError } from '../kernel/errors.ts';
 import { checkSize, chunkBytes } from '../kernel/limits.ts';
-import { isName, type Shell } from './shell.ts';
-import { parseScript, unknownSyntax } from './syntax.ts';
+import { parseInteger } from '../values/numbers.ts';
+import { calculate, dividesByZero } from '../values/operators.ts';
+import type { Shell } from './shell.ts';
+import { isName, parseScript, unknownSyntax } from './syntax.ts';
 
 /** The value of a variable is an expression too, and may name other variables. */
 const maxDepth = 16;
+const compoundAssignments = new Set(['+=', '-=', '*=', '/=', '%=', '**=', '<<=', '>>=', '&=', '^=', '|=']);
 
-/** Evaluates an expression whose `$` expansions are already done. */
+/** Evaluates the inside of `$(( ))`, whose `$` expansions are already done. The operators are those of C, and `**`. */
 export async function arithmetic(shell: Shell, text: string, depth = 0): Promise<bigint> {
-  const number = parseInteger(text.trim().replace(/^10#0*(?=\d)/, '') || '0');
+  // Scripts write `10#08` so that a leading zero does not mean octal.
+  const literal = text.trim().replace(/^10#0*(?=\d)/, '');
+  const number = literal === '' ? 0n : parseInteger(literal);
   if (number !== undefined) return BigInt.asIntN(64, number);
   if (depth > maxDepth) throw new FatalError('expression recursion loop detected');
+  return evaluate(shell, parseExpression(text), depth);
+}
+
+/** The parser only reads scripts, so the text is wrapped in the command `(( ))`. */
+function parseExpression(text: string): ArithmeticExpression {
   checkSize(text.length, chunkBytes);
   // `a-$b` with a negative number is no decrement.
-  const [statement, ...more] = parseScript(`(( ${text.replace(/--(?=\d)/g, '- -')} ))`).statements;
+  const spaced = text.replace(/--(?=\d)/g, '- -');
+  const [statement, ...more] = parseScript(`(( ${spaced} ))`).statements;
   const command = statement?.command;
   if (command?.type !== 'ArithmeticCommand' || !command.expression || more.length > 0) throw syntaxError();
-  return evaluate(shell, command.expression, depth);
+  return command.expression;
 }
 
 async function evaluate(shell: Shell, node: ArithmeticExpression, depth: number): Promise<bigint> {
   await shell.task.work(64);
-  const valueOf = (operand: ArithmeticExpression) => evaluate(shell, operand, depth);
-  if (node.type === 'ArithmeticGroup') return valueOf(node.expression);
-  if (node.type === 'ArithmeticTernary') return valueOf((await valueOf(node.test)) ? node.consequent : node.alternate);
-  if (node.type === 'ArithmeticBinary') return evaluateBinary(shell, node, depth);
-  if (node.type === 'ArithmeticUnary') {
-    const value = await valueOf(node.operand);
-    const result = { '-': -value, '+': value, '~': ~value, '!': BigInt(!value) }[node.operator];
-    if (result !== undefined) return result;
-    const changed = assign(shell, node.operand, calculate(value, node.operator[0]!, 1n));
-    return node.prefix ? changed : value;
+  switch (node.type) {
+    case 'ArithmeticGroup':
+      return evaluate(shell, node.expression, depth);
+    case 'ArithmeticTernary': {
+      const condition = await evaluate(shell, node.test, depth);
+      return evaluate(shell, condition !== 0n ? node.consequent : node.alternate, depth);
+    }
+    case 'ArithmeticBinary':
+      return evaluateBinary(shell, node, depth);
+    case 'ArithmeticUnary': {
+      const value = await evaluate(shell, node.operand, depth);
+      if (node.operator === '+') return value;
+      if (node.operator === '-') return -value;
+      if (node.operator === '~') return ~value;
+      if (node.operator === '!') return BigInt(value === 0n);
+      const changed = calculate(value, node.operator === '++' ? '+' : '-', 1n);
+      assign(shell, node.operand, changed);
+      return node.prefix ? changed : value;
+    }
+    case 'ArithmeticWord':
+      return evaluateWord(shell, node.value, depth);
+    default:
+      throw syntaxError();
   }
-  const word = node.type === 'ArithmeticWord' ? node.value : '';
+}
+
+/** A word is a variable or a number. Other bases (`16#ff`) and items of arrays (`a[1]`) are not simulated. */
+function evaluateWord(shell: Shell, word: string, depth: number): Promise<bigint> {
   if (isName(word)) return arithmetic(shell, shell.get(word) ?? '', depth + 1);
   if (/^10#\d+$/.test(word) || parseInteger(word) !== undefined) return arithmetic(shell, word, depth + 1);
-  throw /[#[]/.test(word) ? unknownSyntax(word) : syntaxError();
+  if (word.includes('#') || word.includes('[')) throw unknownSyntax(word);
+  throw syntaxError();
 }
 
 async function evaluateBinary(shell: Shell, node: ArithmeticBinary, depth: number): Promise<bigint> {
-  const right = () => evaluate(shell, node.right, depth);
-  if (node.operator === '=') return assign(shell, node.left, await right());
-  const a = await evaluate(shell, node.left, depth);
-  if (node.operator === '&&') return BigInt(Boolean(a && (await right())));
-  if (node.operator === '||') return BigInt(Boolean(a || (await right())));
-  const b = await right();
-  const operator = /^[<>=!]=$/.test(node.operator) ? node.operator : node.operator.replace('=', '');
-  if ('/%'.includes(operator) && b === 0n) throw new FatalError('divide by zero');
-  if (operator === '**' && b < 0n) throw new FatalError('exponent less than 0');
-  const result = operator === '**' ? power(a, b) : calculate(a, operator, b);
-  return operator === node.operator ? result : assign(shell, node.left, result);
+  const { operator } = node;
+  if (operator === '=') return assign(shell, node.left, await evaluate(shell, node.right, depth));
+
+  const left = await evaluate(shell, node.left, depth);
+  if (operator === '&&' && left === 0n) return 0n;
+  if (operator === '||' && left !== 0n) return 1n;
+
+  const right = await evaluate(shell, node.right, depth);
+  if (operator === '&&' || operator === '||') return BigInt(right !== 0n);
+  if (compoundAssignments.has(operator)) return assign(shell, node.left, apply(left, operator.slice(0, -1), right));
+  return apply(left, operator, right);
 }
 
+function apply(left: bigint, operator: string, right: bigint): bigint {
+  if (dividesByZero(operator, right)) throw new FatalError('divide by zero');
+  if (operator !== '**') return calculate(left, operator, right);
+  if (right < 0n) throw new FatalError('exponent less than 0');
+  return power(left, right);
+}
+
+/** Squares repeatedly, and cuts each result to 64 bits. The operator `**` could build a number of any size. */
 function power(base: bigint, exponent: bigint): bigint {
-  return exponent === 0n ? 1n : BigInt.asIntN(64, power(base, exponent / 2n) ** 2n * base ** (exponent % 2n));
+  if (exponent === 0n) return 1n;
+  const root = power(base, exponent / 2n);
+  const oddFactor = exponent % 2n === 1n ? base : 1n;
+  return BigInt.asIntN(64, root * root * oddFactor);
 }
 
 function assign(shell: Shell, target: ArithmeticExpression, value: bigint): bigint {
@@ -65,4 +102,6 @@ function assign(shell: Shell, target: ArithmeticExpression, value: bigint): bigi
   return value;
 }
 
-const syntaxError = () => new FatalError('arithmetic syntax error');
+function syntaxError(): FatalError {
+  return new FatalError('arithmetic syntax error');
+}

@@ -1,45 +1,71 @@
+// Replaces the quotes, variables and substitutions of a word. fields.ts then turns the result into arguments.
 import type { ParameterExpansionPart, ParameterOperation, ParameterReplaceOperation, Word, WordPart } from 'unbash';
-import { Glob, quotePattern } from '../commands/patterns.ts';
-import { decodeEscapes } from '../commands/printf.ts';
 import { FatalError } from '../kernel/errors.ts';
 import { checkSize, itemBytes } from '../kernel/limits.ts';
+import { decodeEscapes } from '../values/escapes.ts';
+import { Glob } from '../values/glob.ts';
+import { quotePattern } from '../values/patterns.ts';
 import { arithmetic } from './arithmetic.ts';
-import { isName, type Shell } from './shell.ts';
-import { parseWord, unknownSyntax } from './syntax.ts';
+import type { Shell } from './shell.ts';
+import { isName, parseWord, unknownSyntax } from './syntax.ts';
 
-/** Only 'expanded' text is split into fields, and 'quoted' text is no pattern. A 'break' separates the items of `$@`. */
-export type Piece = { text: string; kind: 'literal' | 'quoted' | 'expanded' | 'break' };
+/** A part of an expanded word. */
+export interface Piece {
+  readonly text: string;
+  /**
+   * - 'literal' text stood in the script without quotes. It can be a glob.
+   * - 'expanded' text comes from an expansion without quotes. It can be a glob, and is split into fields.
+   * - 'quoted' text stays as it is.
+   * - A 'break' separates the items of `$@`.
+   */
+  readonly kind: 'literal' | 'expanded' | 'quoted' | 'break';
+}
+
 type Text = Pick<Word, 'text' | 'parts'>;
 type Parameter = Partial<ParameterExpansionPart> & { text: string; parameter: string };
+type DefaultOperation = Extract<ParameterOperation, { type: 'Default' }>;
 
 /** Expands a word without splitting and globs, as for an assignment. */
 export async function expandText(shell: Shell, word: Text): Promise<string> {
-  return (await expand(shell, word)).map(({ text }) => text).join('');
+  return textOf(await expand(shell, word));
 }
 
+/** Expands a word to a pattern in which quoted characters match only themselves. */
 export async function expandPattern(shell: Shell, word: Text): Promise<string> {
-  return (await expand(shell, word)).map(({ text, kind }) => (kind === 'quoted' ? quotePattern(text) : text)).join('');
+  const pieces = await expand(shell, word);
+  return pieces.map(({ text, kind }) => (kind === 'quoted' ? quotePattern(text) : text)).join('');
 }
 
+/** Expands an expression as if it stood in double quotes, and then evaluates it. */
 export async function expandArithmetic(shell: Shell, text: string): Promise<bigint> {
-  return arithmetic(shell, /[$`"]/.test(text) ? await expandText(shell, parseWord(`"${text}"`)) : text);
+  const needsExpansion = /[$`"]/.test(text);
+  const expression = needsExpansion ? await expandText(shell, parseWord(`"${text}"`)) : text;
+  return arithmetic(shell, expression);
 }
 
+/** Expands the parts of a word from left to right. `isQuoted` means that the word stands in double quotes. */
 export async function expand(shell: Shell, word: Text, isQuoted = false): Promise<Piece[]> {
   const parts = word.parts ?? [{ type: 'Literal', text: word.text }];
   const pieces: Piece[] = [];
   let length = 0;
   for (const part of parts) {
     for (const piece of await expandPart(shell, part, isQuoted)) {
-      checkSize((length += piece.text.length));
+      length += piece.text.length;
+      checkSize(length);
       shell.task.hold(piece.text.length + itemBytes);
       await shell.task.work(piece.text.length + itemBytes);
       pieces.push(piece);
     }
   }
-  const home = !isQuoted && /^~(\/|$)/.test(word.text) ? shell.get('HOME') : undefined;
-  if (home) pieces.splice(0, 1, { text: home, kind: 'quoted' }, { text: pieces[0]!.text.slice(1), kind: 'literal' });
-  return pieces;
+  const startsAtHome = !isQuoted && /^~(\/|$)/.test(word.text);
+  return startsAtHome ? replaceTilde(shell, pieces) : pieces;
+}
+
+function replaceTilde(shell: Shell, pieces: Piece[]): Piece[] {
+  const home = shell.get('HOME');
+  const [first, ...rest] = pieces;
+  if (!home || !first) return pieces;
+  return [{ text: home, kind: 'quoted' }, { text: first.text.slice(1), kind: 'literal' }, ...rest];
 }
 
 async function expandPart(
@@ -47,130 +73,201 @@ async function expandPart(
   part: WordPart | { type: 'Literal'; text: string },
   isQuoted: boolean,
 ): Promise<Piece[]> {
-  const kind = isQuoted ? 'quoted' : 'expanded';
   switch (part.type) {
     case 'Literal':
-      if (isQuoted) return [{ text: part.text.replace(/\\\n|\\([$`"\\])/g, '$1'), kind }];
-      return Array.from(part.text.matchAll(/\\\n|\\([^])|([^\\]+|\\)/g), ([, escaped, text = '']) =>
-        escaped ? { text: escaped, kind: 'quoted' } : { text, kind: 'literal' },
-      );
+      return removeBackslashes(part.text, isQuoted);
     case 'SingleQuoted':
       return [{ text: part.value, kind: 'quoted' }];
     case 'AnsiCQuoted':
-      if (/\\[uUc]/.test(part.text)) throw unknownSyntax(part.text);
-      return [{ text: decodeEscapes(part.text.slice(2, -1).replace(/(\\\\)|\\(['"])/g, '$1$2')), kind: 'quoted' }];
+      return [{ text: decodeAnsiC(part.text), kind: 'quoted' }];
     case 'DoubleQuoted':
       return expand(shell, part, true);
     case 'Glob':
     case 'BraceExpansion': {
       const inner = await expand(shell, { text: part.text, parts: part.parts }, isQuoted);
       if (!part.parts) return inner;
-      return [{ text: part.text[0]!, kind: 'literal' }, ...inner, { text: part.text.at(-1)!, kind: 'literal' }];
+      // The inner parts lack the enclosing brackets or braces.
+      return [{ text: part.text.charAt(0), kind: 'literal' }, ...inner, { text: part.text.slice(-1), kind: 'literal' }];
     }
-    case 'SimpleExpansion':
-      return expandParameter(
-        shell,
-        { text: part.text, parameter: part.text.slice(1).replaceAll('\\\n', '') },
-        isQuoted,
-      );
+    case 'SimpleExpansion': {
+      const parameter = part.text.slice('$'.length).replaceAll('\\\n', '');
+      return expandParameter(shell, { text: part.text, parameter }, isQuoted);
+    }
     case 'ParameterExpansion':
       return expandParameter(shell, part, isQuoted);
     case 'CommandExpansion':
+      // `$(< file)` of bash is not simulated.
       if (!part.script || /^\$\(\s*</.test(part.text)) throw unknownSyntax(part.text);
-      return [{ text: await shell.interpreter.capture(shell, part.script), kind }];
-    case 'ArithmeticExpansion':
+      return [expandedPiece(await shell.interpreter.capture(shell, part.script), isQuoted)];
+    case 'ArithmeticExpansion': {
       if (!part.text.startsWith('$((')) throw unknownSyntax(part.text);
-      return [{ text: String(await expandArithmetic(shell, part.text.slice(3, -2))), kind }];
+      const value = await expandArithmetic(shell, part.text.slice('$(('.length, -'))'.length));
+      return [expandedPiece(String(value), isQuoted)];
+    }
     default:
       throw unknownSyntax(part.text);
   }
 }
 
+/** A backslash quotes the next character, or joins two lines. In double quotes, it applies to only four characters. */
+function removeBackslashes(text: string, isQuoted: boolean): Piece[] {
+  if (isQuoted) return [{ text: text.replace(/\\\n|\\([$`"\\])/g, '$1'), kind: 'quoted' }];
+  const pieces: Piece[] = [];
+  for (const [, escaped, plain = ''] of text.matchAll(/\\\n|\\([^])|([^\\]+|\\)/g)) {
+    if (escaped) pieces.push({ text: escaped, kind: 'quoted' });
+    else pieces.push({ text: plain, kind: 'literal' });
+  }
+  return pieces;
+}
+
+/** Decodes `$'a\tb'`. The escapes for Unicode and for control characters are not simulated. */
+function decodeAnsiC(text: string): string {
+  if (/\\[uUc]/.test(text)) throw unknownSyntax(text);
+  const inside = text.slice(2, -1);
+  const withPlainQuotes = inside.replace(/(\\\\)|\\(['"])/g, '$1$2');
+  return decodeEscapes(withPlainQuotes);
+}
+
+/** Expands `$name`, its length `${#name}`, or `${name...}` with an operation. */
 async function expandParameter(shell: Shell, part: Parameter, isQuoted: boolean): Promise<Piece[]> {
   const { parameter: name, operation, prefix } = part;
-  const kind = isQuoted ? 'quoted' : 'expanded';
   const isList = name === '@' || name === '*';
   if (operation?.type === 'Unknown' || name === '') throw new FatalError('syntax error: bad substitution');
-  if (part.index && shell.context.isBash && !operation && prefix !== '!') return expandItems(shell, part, kind);
-  if (part.index || prefix === '!' || (isList && (prefix || (operation && operation.type !== 'Default'))))
-    throw unknownSyntax(part.text);
-  const separator = name === '*' ? (shell.get('IFS') ?? ' ').slice(0, 1) : ' ';
+  if (prefix === '!') throw unknownSyntax(part.text);
+  if (part.index) {
+    if (!shell.context.isBash || operation) throw unknownSyntax(part.text);
+    return expandItems(shell, part, part.index.text, isQuoted);
+  }
+  const isTransformed = operation && operation.type !== 'Default';
+  if (isList && (prefix || isTransformed)) throw unknownSyntax(part.text);
+
+  const separator = name === '*' ? shell.separators.charAt(0) : ' ';
   const value = isList ? shell.context.args.join(separator) : shell.get(name);
   if (operation?.type === 'Default') {
-    const isSet = operation.operator.startsWith(':') ? Boolean(value) : value !== undefined;
-    const action = operation.operator.at(-1);
-    if (isSet === (action === '+')) {
-      const pieces = await expand(shell, operation.operand, isQuoted);
-      const text = pieces.map((piece) => piece.text).join('');
-      const unset = operation.operator === ':?' ? 'parameter not set or null' : 'parameter not set';
-      if (action === '?') throw new FatalError(`${name}: ${text || unset}`);
-      if (action === '=' && !isName(name)) throw new FatalError(`${name}: bad variable name`);
-      if (action === '=') shell.set(name, text);
-      return [
-        { text: '', kind },
-        ...pieces.map((piece): Piece => (piece.kind === 'literal' ? { ...piece, kind } : piece)),
-      ];
+    if (usesOperand(operation, value)) {
+      const operand = await expand(shell, operation.operand, isQuoted);
+      applyOperand(shell, name, operation, textOf(operand));
+      const pieces = operand.map((piece) => (piece.kind === 'literal' ? expandedPiece(piece.text, isQuoted) : piece));
+      // In quotes, even an empty operand makes a field.
+      return [expandedPiece('', isQuoted), ...pieces];
     }
-  } else if (value === undefined && shell.flags.has('u')) throw new FatalError(`${name}: parameter not set`);
-  if (name === '@' || (isList && !isQuoted)) {
-    const between: Piece = { text: separator, kind: 'break' };
-    return shell.context.args.flatMap((text): Piece[] => [between, { text, kind }]).slice(1);
+  } else if (value === undefined && shell.flags.has('u')) {
+    throw new FatalError(`${name}: parameter not set`);
   }
+
+  if (name === '@' || (isList && !isQuoted)) return listPieces(shell.context.args, separator, isQuoted);
   const text = prefix ? String(value?.length ?? 0) : await transform(shell, value ?? '', operation);
   if (text === undefined) throw unknownSyntax(part.text);
-  return [{ text, kind }];
+  return [expandedPiece(text, isQuoted)];
+}
+
+/**
+ * `${name+word}` uses the word if the variable is set. `-`, `=` and `?` use the word if the variable is unset.
+ * With a colon, as in `${name:-word}`, an empty variable counts as unset.
+ */
+function usesOperand({ operator }: DefaultOperation, value: string | undefined): boolean {
+  const isSet = operator.startsWith(':') ? Boolean(value) : value !== undefined;
+  return operator.endsWith('+') ? isSet : !isSet;
+}
+
+/** `${name?word}` fails with the word as its message, and `${name=word}` assigns the word. */
+function applyOperand(shell: Shell, name: string, { operator }: DefaultOperation, word: string): void {
+  if (operator.endsWith('?')) {
+    const defaultMessage = operator === ':?' ? 'parameter not set or null' : 'parameter not set';
+    throw new FatalError(`${name}: ${word || defaultMessage}`);
+  }
+  if (operator.endsWith('=')) {
+    if (!isName(name)) throw new FatalError(`${name}: bad variable name`);
+    shell.set(name, word);
+  }
 }
 
 /** Expands `${name[index]}` and `${name[@]}` of bash, or their lengths. */
-async function expandItems(
-  shell: Shell,
-  { parameter, index, prefix }: Parameter,
-  kind: Piece['kind'],
-): Promise<Piece[]> {
-  const items = shell.itemsOf(parameter);
-  const position = index?.text ?? '';
-  if (position !== '@' && position !== '*') {
-    const item = items.at(Number(await expandArithmetic(shell, position)));
-    if (item === undefined && shell.flags.has('u'))
-      throw new FatalError(`${parameter}[${position}]: parameter not set`);
-    return [{ text: prefix ? String(item?.length ?? 0) : (item ?? ''), kind }];
+async function expandItems(shell: Shell, part: Parameter, index: string, isQuoted: boolean): Promise<Piece[]> {
+  const items = shell.itemsOf(part.parameter);
+  const wantsLength = Boolean(part.prefix);
+  if (index === '@' || index === '*') {
+    if (wantsLength) return [expandedPiece(String(items.length), isQuoted)];
+    if (index === '*' && isQuoted) return [expandedPiece(items.join(shell.separators.charAt(0)), isQuoted)];
+    return listPieces(items, ' ', isQuoted);
   }
-  if (prefix) return [{ text: String(items.length), kind }];
-  if (position === '*' && kind === 'quoted') return [{ text: items.join((shell.get('IFS') ?? ' ').slice(0, 1)), kind }];
-  return items
-    .flatMap((text): Piece[] => [
-      { text: ' ', kind: 'break' },
-      { text, kind },
-    ])
-    .slice(1);
+  const item = items.at(Number(await expandArithmetic(shell, index)));
+  if (item === undefined && shell.flags.has('u')) {
+    throw new FatalError(`${part.parameter}[${index}]: parameter not set`);
+  }
+  const text = item ?? '';
+  return [expandedPiece(wantsLength ? String(text.length) : text, isQuoted)];
 }
 
+/** Applies the operation of `${name...}` to a value. Returns undefined if the operation is not simulated. */
 async function transform(shell: Shell, value: string, operation?: ParameterOperation): Promise<string | undefined> {
   if (!operation || operation.type === 'Default') return value;
   await shell.task.work(value.length);
-  if (operation.type === 'Replace') return replace(shell, value, operation);
-  if (operation.type === 'Slice') {
-    const offset = Number(await expandArithmetic(shell, operation.offset.text));
-    const length = operation.length && Number(await expandArithmetic(shell, operation.length.text));
-    return offset < -value.length ? '' : value.slice(offset).slice(0, length);
+  switch (operation.type) {
+    case 'Replace':
+      return replace(shell, value, operation);
+    case 'Remove':
+      return removeMatch(value, operation.operator, new Glob(await expandPattern(shell, operation.operand)));
+    case 'Slice': {
+      // In `${name:offset:length}`, negative numbers count from the end.
+      const offset = Number(await expandArithmetic(shell, operation.offset.text));
+      const length = operation.length && Number(await expandArithmetic(shell, operation.length.text));
+      return offset < -value.length ? '' : value.slice(offset).slice(0, length);
+    }
+    default:
+      return undefined;
   }
-  if (operation.type !== 'Remove') return undefined;
-  const side = operation.operator.startsWith('#') ? 'prefix' : 'suffix';
-  const lengths = new Glob(await expandPattern(shell, operation.operand)).lengths(value, side);
-  const length = lengths.at(operation.operator.length === 1 ? 0 : -1) ?? 0;
+}
+
+/**
+ * `${name#glob}` removes the shortest prefix, and `${name%glob}` the shortest suffix.
+ * `##` and `%%` take the longest.
+ */
+function removeMatch(value: string, operator: string, glob: Glob): string {
+  const side = operator.startsWith('#') ? 'prefix' : 'suffix';
+  const lengths = glob.lengths(value, side);
+  const length = operator.length === 1 ? lengths.at(0) : lengths.at(-1);
+  if (length === undefined) return value;
   return side === 'prefix' ? value.slice(length) : value.slice(0, value.length - length);
 }
 
+/** `${name/glob/text}` replaces the first match, and `${name//glob/text}` all matches. */
 async function replace(shell: Shell, value: string, operation: ParameterReplaceOperation): Promise<string | undefined> {
   if (operation.operator !== '/' && operation.operator !== '//') return undefined;
   const glob = new Glob(await expandPattern(shell, operation.pattern));
   const replacement = await expandText(shell, operation.replacement);
   let result = '';
-  for (let at = 0; at < value.length; ) {
-    const length = glob.lengths(value.slice(at)).at(-1);
-    checkSize((result += length ? replacement : value[at]).length);
-    at += length || 1;
-    if (length && operation.operator === '/') return result + value.slice(at);
+  let at = 0;
+  while (at < value.length) {
+    const longestMatch = glob.lengths(value.slice(at)).at(-1);
+    if (longestMatch) {
+      result += replacement;
+      at += longestMatch;
+    } else {
+      result += value.charAt(at);
+      at++;
+    }
+    checkSize(result.length);
+    if (longestMatch && operation.operator === '/') break;
   }
-  return result;
+  return result + value.slice(at);
+}
+
+function expandedPiece(text: string, isQuoted: boolean): Piece {
+  return { text, kind: isQuoted ? 'quoted' : 'expanded' };
+}
+
+/** Keeps the items of a list apart. The separator shows only where there are no fields, as in an assignment. */
+function listPieces(items: readonly string[], separator: string, isQuoted: boolean): Piece[] {
+  const between: Piece = { text: separator, kind: 'break' };
+  const pieces: Piece[] = [];
+  for (const item of items) {
+    if (pieces.length > 0) pieces.push(between);
+    pieces.push(expandedPiece(item, isQuoted));
+  }
+  return pieces;
+}
+
+function textOf(pieces: Piece[]): string {
+  return pieces.map(({ text }) => text).join('');
 }

@@ -1,38 +1,68 @@
 import { FatalError, FileError, NotSimulated } from '../kernel/errors.ts';
-import { readLine } from '../kernel/open-files.ts';
 import { baseName, isWithin } from '../kernel/paths.ts';
-import type { Task } from '../kernel/task.ts';
-import { applyFlags, readScript } from './builtins.ts';
-import { evaluate, exitCodeOf, interpreter, runToExit, runTraps } from './interpreter.ts';
-import { defaultPath, Jump, Shell } from './shell.ts';
+import { readLine } from '../kernel/reading.ts';
+import { initPid, type Task } from '../kernel/task.ts';
+import { applyFlags } from './builtins/flags.ts';
+import { readScript } from './builtins/flow.ts';
+import { evaluate, interpreter } from './interpreter.ts';
+import { defaultPath, defaultSeparators, Jump, Shell } from './shell.ts';
 import { parseScript } from './syntax.ts';
+import { exitCodeOf, runToExit, runTraps } from './traps.ts';
 
-/** The program `sh`. It runs the argument of -c, a file, or its standard input. */
+const maxPromptBytes = 256;
+
+/**
+ * The shell as a program.
+ *
+ *     sh [FLAG...] -c SCRIPT [NAME [ARGUMENT...]]
+ *     sh [FLAG...] FILE [ARGUMENT...]
+ *     sh [FLAG...] [-s ARGUMENT...]                 reads commands from the standard input
+ */
 export async function sh(task: Task): Promise<number> {
-  const shell = new Shell(task, interpreter);
+  const shell = createShell(task);
   const { context, flags } = shell;
-  Object.assign(context, { name: task.command[0], pid: task.pid, isBash: task.name === 'bash' });
-  const level = String((Number(task.env.get('SHLVL')) || 0) + 1);
-  shell.set('HOSTNAME', task.system.hostname);
-  for (const [name, value] of [['PATH', defaultPath], ...task.env, ['SHLVL', level], ['PWD', task.cwd]] as const)
-    shell.set(name, value, { isExported: true });
-  shell.set('IFS', ' \t\n');
-  shell.set('PPID', String(task.parentPid));
-  const args = applyFlags(shell, task.name, task.args, 'euxafcisl');
+  const operands = applyFlags(shell, task.name, task.args, 'euxafcisl');
+  const [script, ...afterScript] = operands;
   if (flags.has('c')) {
-    if (args.length === 0) throw new FatalError('-c requires an argument');
+    if (script === undefined) throw new FatalError('-c requires an argument');
     // Ash has this handler, so Ctrl-C also ends a loop in process 1.
-    if (task.pid === 1) shell.catchSignal('INT');
-    Object.assign(context, { source: args.shift(), isFile: args.length > 0, name: args.shift() ?? context.name });
-  } else if (args.length > 0 && !flags.has('s')) {
-    const path = task.path(args[0]!);
+    if (task.pid === initPid) shell.catchSignal('INT');
+    const [name, ...args] = afterScript;
+    context.source = script;
+    context.isFile = name !== undefined;
+    context.name = name ?? context.name;
+    shell.setArgs(args);
+  } else if (script !== undefined && !flags.has('s')) {
+    const path = task.path(script);
     if (!task.files.stat(path) && task.system.hasCommand(baseName(path))) throw new NotSimulated(`the script ${path}`);
-    Object.assign(context, { source: await readScript(task, args[0]!), isFile: true, name: args.shift() });
-  } else flags.add('s');
-  shell.setArgs(args);
-  return runToExit(shell, () => (flags.has('s') ? runInput(shell) : evaluate(shell, context.source, flags.has('c'))));
+    context.source = await readScript(task, script);
+    context.isFile = true;
+    context.name = script;
+    shell.setArgs(afterScript);
+  } else {
+    flags.add('s');
+    shell.setArgs(operands);
+  }
+  if (flags.has('s')) return runToExit(shell, () => runInput(shell));
+  return runToExit(shell, () => evaluate(shell, context.source, flags.has('c')));
 }
 
+function createShell(task: Task): Shell {
+  const shell = new Shell(task, interpreter);
+  const exported = { isExported: true };
+  const outerLevel = Number(task.env.get('SHLVL')) || 0;
+  // The environment can override the variables before it, but not those after it.
+  shell.set('HOSTNAME', task.system.hostname);
+  shell.set('PATH', defaultPath, exported);
+  for (const [name, value] of task.env) shell.set(name, value, exported);
+  shell.set('SHLVL', String(outerLevel + 1), exported);
+  shell.set('PWD', task.cwd, exported);
+  shell.set('IFS', defaultSeparators);
+  shell.set('PPID', String(task.parentPid));
+  return shell;
+}
+
+/** Reads and runs commands until the input ends. On a terminal, the shell is interactive: it survives most errors. */
 async function runInput(shell: Shell): Promise<number> {
   const { task, context, flags } = shell;
   if (task.file(0).isTerminal && task.file(1).isTerminal) flags.add('i');
@@ -46,10 +76,12 @@ async function runInput(shell: Shell): Promise<number> {
       await runTraps(shell);
       const source = await shell.interruptibly((signal) => readCommand(shell, signal));
       if (source === '') return context.status;
+      // A number means that a signal has interrupted the reading. The next round handles that signal.
       if (typeof source === 'string') await evaluate(shell, source);
     } catch (error) {
-      if (!flags.has('i') || (error instanceof Jump && error.kind === 'exit') || error instanceof FileError)
-        throw error;
+      const isExit = error instanceof Jump && error.kind === 'exit';
+      const hasLostInput = error instanceof FileError;
+      if (!flags.has('i') || isExit || hasLostInput) throw error;
       context.status = await exitCodeOf(shell, error);
     }
   }
@@ -58,8 +90,12 @@ async function runInput(shell: Shell): Promise<number> {
 /** Reads no further than the end of one command, because the command may read the lines after it. */
 async function readCommand(shell: Shell, signal: AbortSignal): Promise<string> {
   const { task } = shell;
-  for (let source = ''; ; ) {
-    if (shell.flags.has('i')) await task.printError(source ? (shell.get('PS2') ?? '> ') : prompt(shell));
+  let source = '';
+  for (;;) {
+    if (shell.flags.has('i')) {
+      const prompt = source === '' ? firstPrompt(shell) : (shell.get('PS2') ?? '> ');
+      await task.printError(prompt);
+    }
     const line = await readLine(task, task.file(0), signal);
     source += line ?? '';
     await task.work(source.length / 4);
@@ -67,10 +103,15 @@ async function readCommand(shell: Shell, signal: AbortSignal): Promise<string> {
   }
 }
 
-function prompt(shell: Shell): string {
+/** Expands PS1, in which `\w` is the working folder, `\h` is the host, and `\$` shows whether the user is root. */
+function firstPrompt(shell: Shell): string {
   const { cwd, files, system } = shell.task;
   const home = shell.get('HOME') || '/';
   const folder = home !== '/' && isWithin(cwd, home) ? `~${cwd.slice(home.length)}` : cwd;
-  const fields: Record<string, string> = { w: folder, h: system.hostname, $: files.user.uid === 0 ? '#' : '$' };
-  return (shell.get('PS1') ?? '\\w \\$ ').slice(0, 256).replace(/\\([wh$])/g, (_, letter: string) => fields[letter]!);
+  const template = shell.get('PS1') ?? '\\w \\$ ';
+  return template.slice(0, maxPromptBytes).replace(/\\[wh$]/g, (escape) => {
+    if (escape === '\\w') return folder;
+    if (escape === '\\h') return system.hostname;
+    return files.user.uid === 0 ? '#' : '$';
+  });
 }

@@ -1,12 +1,23 @@
-import type { Function as FunctionNode, ParsedScript } from 'unbash';
+import type { AndOr, CompoundList, ParsedScript, PipelineNode } from 'unbash';
 import { compact } from '../kernel/bytes.ts';
+import { Condition } from '../kernel/condition.ts';
 import { FatalError, NotSimulated } from '../kernel/errors.ts';
-import { checkSize, itemBytes } from '../kernel/limits.ts';
-import { Condition } from '../kernel/streams.ts';
-import { type SignalName, signals, sizeOf, type Task } from '../kernel/task.ts';
+import { checkSize, itemBytes, sizeOf } from '../kernel/limits.ts';
+import { exitCodeForSignal, type SignalName } from '../kernel/signals.ts';
+import type { Task } from '../kernel/task.ts';
+import { isName } from './syntax.ts';
 
 export const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
-export const isName = (text: string): boolean => /^[A-Za-z_]\w*$/.test(text);
+export const defaultSeparators = ' \t\n';
+/** Real shells maintain these variables, so an empty value would mislead a script. */
+const missingVariables = /^(LINENO|FUNCNAME|EPOCHREALTIME)$/;
+const missingBashVariables = /^(BASH(_[A-Z]+|PID)|PIPESTATUS|E?UID|SECONDS|_)$/;
+
+/** A node of the syntax tree that runs, and has an exit code. */
+export type CommandNode = PipelineNode | AndOr | CompoundList;
+
+/** The positions in `body` refer to `source`, the script that defined the function. */
+export type ShellFunction = { body: CommandNode; source: string };
 
 /** An array of bash has its first item in `value`, and the others in `rest`. */
 export type Variable = Readonly<{
@@ -16,11 +27,40 @@ export type Variable = Readonly<{
   isReadOnly?: boolean;
 }>;
 
-/** The way back into the interpreter, for expansions and built-in commands. */
+/** The earlier states of variables. A variable that did not exist is undefined. */
+export type SavedVariables = Map<string, Variable | undefined>;
+
+/** The way back into interpreter.ts, for the files that it imports. */
 export interface Interpreter {
-  run(shell: Shell, body: FunctionNode['body']): Promise<number>;
+  run(shell: Shell, node: CommandNode, isLast?: boolean): Promise<number>;
   evaluate(shell: Shell, source: string): Promise<number>;
   capture(shell: Shell, script: ParsedScript): Promise<string>;
+}
+
+/** The special parameters of a shell, and its place in the script. A subshell starts with a copy. */
+interface Context {
+  /** `$0`. */
+  name: string;
+  /** `$1`, `$2` and so on. */
+  args: readonly string[];
+  /** `$$`, which stays the same in a subshell. */
+  pid: number;
+  /** `$?`. */
+  status: number;
+  /** `$!`. */
+  lastJob: number | undefined;
+  isBash: boolean;
+  /** Messages about a script file have line numbers. */
+  isFile: boolean;
+  source: string;
+  /** The offset of the current command in `source`. */
+  position: number;
+  /** The number of nodes that enclose the current command. */
+  depth: number;
+  /** The number of loops that `break` can leave. */
+  loops: number;
+  /** `set -e` does not apply while a condition runs. */
+  isCondition: boolean;
 }
 
 /** Unwinds the interpreter with an exit code or a number of loops. An interactive shell survives 'interrupt'. */
@@ -32,58 +72,68 @@ export class Jump {
     this.kind = kind;
     this.value = value;
   }
+
+  get isWithinLoop(): boolean {
+    return this.kind === 'break' || this.kind === 'continue';
+  }
 }
 
 /** The state of one shell or subshell. */
 export class Shell {
   readonly task: Task;
   readonly interpreter: Interpreter;
-  /** A subshell starts with a copy of these values. */
-  readonly context = {
-    name: '',
-    pid: 0,
-    isBash: false,
-    /** Messages about a script file have line numbers. */
-    isFile: false,
-    source: '',
-    position: 0,
-    args: [] as readonly string[],
-    status: 0,
-    lastJob: undefined as number | undefined,
-    depth: 0,
-    loops: 0,
-    /** `set -e` does not apply while a condition runs. */
-    isCondition: false,
-  };
+  readonly context: Context;
+  /** The options of `set` and `sh` that are on, such as 'e'. An interactive shell has 'i'. */
   flags = new Set<string>();
   variables = new Map<string, Variable>();
-  functions = new Map<string, { body: FunctionNode['body']; source: string }>();
+  functions = new Map<string, ShellFunction>();
   /** The variables to restore when the current function returns. */
-  locals: Map<string, Variable | undefined> | undefined;
+  locals: SavedVariables | undefined;
   /** The exit code of the last `$( )` in the current command. */
   substitutionStatus = 0;
   readonly traps = new Map<SignalName | 'EXIT', string>();
   readonly pendingSignals = new Set<SignalName>();
-  /** The exit codes of background jobs, which are undefined while they run. */
-  readonly jobs = new Map<number, number | undefined>();
+  /** The exit codes of background jobs, by process ID. */
+  readonly jobs = new Map<number, number | 'running'>();
   readonly jobEnded = new Condition();
-  #reserved = new Map<string, number>();
+  readonly #reserved = new Map<string, number>();
+  /** Ends the current call of `interruptibly`. */
   #waiting: AbortController | undefined;
 
   constructor(task: Task, interpreter: Interpreter) {
     this.task = task;
     this.interpreter = interpreter;
+    this.context = {
+      name: task.command[0] ?? '',
+      args: [],
+      pid: task.pid,
+      status: 0,
+      lastJob: undefined,
+      isBash: task.name === 'bash',
+      isFile: false,
+      source: '',
+      position: 0,
+      depth: 0,
+      loops: 0,
+      isCondition: false,
+    };
   }
 
-  /** Starts a subshell with a copy of the present state. */
+  /** The characters at which expanded text is split into fields. */
+  get separators(): string {
+    return this.get('IFS') ?? defaultSeparators;
+  }
+
+  /** Starts a subshell with a copy of the present state, but without traps and jobs. */
   fork(run: (subshell: Shell) => Promise<number>): Task {
     const task = this.task.fork(() => run(copy));
     const copy = new Shell(task, this.interpreter);
     Object.assign(copy.context, this.context);
-    copy.flags = new Set([...this.flags].filter((flag) => flag !== 'i'));
+    copy.flags = new Set(this.flags);
+    copy.flags.delete('i');
     copy.variables = new Map(this.variables);
     copy.functions = new Map(this.functions);
-    copy.locals = this.locals && new Map();
+    if (this.locals) copy.locals = new Map();
     try {
       for (const [purpose, bytes] of this.#reserved) copy.reserve(purpose, bytes);
     } catch (error) {
@@ -99,30 +149,50 @@ export class Shell {
     this.#reserved.set(purpose, bytes);
   }
 
+  /** Returns the value of a variable, an argument or a special parameter. */
   get(name: string): string | undefined {
     const { context } = this;
-    if (/^\d+$/.test(name)) return name === '0' ? context.name : context.args[Number(name) - 1];
-    if (name === '-') return [...this.flags].filter((flag) => flag.length === 1).join('');
-    if (!isName(name))
-      return { '?': context.status, '#': context.args.length, $: context.pid, '!': context.lastJob }[name]?.toString();
-    if (name === 'RANDOM') return String(Math.floor(Math.random() * 32768));
-    if (name === 'EPOCHSECONDS') return String(Math.floor(this.task.system.clock.epochMs() / 1000));
-    const isOfBash = context.isBash && /^(BASH(_[A-Z]+|PID)|PIPESTATUS|E?UID|SECONDS|_)$/.test(name);
-    if (isOfBash || /^(LINENO|FUNCNAME|EPOCHREALTIME)$/.test(name)) throw new NotSimulated(`the variable $${name}`);
+    switch (name) {
+      case '0':
+        return context.name;
+      case '?':
+        return String(context.status);
+      case '#':
+        return String(context.args.length);
+      case '$':
+        return String(context.pid);
+      case '!':
+        return context.lastJob?.toString();
+      case '-':
+        return [...this.flags].filter((flag) => flag.length === 1).join('');
+      case 'RANDOM':
+        return String(Math.floor(Math.random() * 32768));
+      case 'EPOCHSECONDS':
+        return String(Math.floor(this.task.system.clock.epochMs() / 1000));
+    }
+    if (/^\d+$/.test(name)) return context.args[Number(name) - 1];
+    if (!isName(name)) return undefined;
+    const isMissing = missingVariables.test(name) || (context.isBash && missingBashVariables.test(name));
+    if (isMissing) throw new NotSimulated(`the variable $${name}`);
     return this.variables.get(name)?.value;
   }
 
+  /** Returns the items of an array. An ordinary variable has one item. */
   itemsOf(name: string): readonly string[] {
     const first = this.get(name);
-    return first === undefined ? [] : [first, ...(this.variables.get(name)?.rest ?? [])];
+    if (first === undefined) return [];
+    const rest = this.variables.get(name)?.rest ?? [];
+    return [first, ...rest];
   }
 
+  /** Assigns a variable. Without a value, only the attributes change. */
   set(name: string, value: string | undefined, attributes: Variable = {}): void {
     const old = this.variables.get(name);
     if (old?.isReadOnly && value !== undefined) throw new FatalError(`${name}: is read only`);
     checkSize(value?.length ?? 0);
     const isExported = old?.isExported || this.flags.has('a');
-    this.store(name, { ...old, isExported, ...attributes, value: value === undefined ? old?.value : compact(value) });
+    const newValue = value === undefined ? old?.value : compact(value);
+    this.store(name, { ...old, isExported, ...attributes, value: newValue });
   }
 
   /** Replaces or removes a variable without checks. */
@@ -134,13 +204,13 @@ export class Shell {
   }
 
   /** Keeps the present state of a variable for `restore`. */
-  save(saved: Map<string, Variable | undefined>, name: string): void {
+  save(saved: SavedVariables, name: string): void {
     if (saved.has(name)) return;
     this.task.allocate(variableBytes(name, this.variables.get(name) ?? {}));
     saved.set(compact(name), this.variables.get(name));
   }
 
-  restore(saved: Map<string, Variable | undefined>): void {
+  restore(saved: SavedVariables): void {
     for (const [name, variable] of saved) {
       this.task.allocate(-variableBytes(name, variable ?? {}));
       this.store(name, variable);
@@ -152,15 +222,17 @@ export class Shell {
     this.context.args = args.map(compact);
   }
 
+  /** Returns the exported variables, which a program receives. */
   environment(): Map<string, string> {
     const env = new Map<string, string>();
-    for (const [name, { value, isExported }] of this.variables)
+    for (const [name, { value, isExported }] of this.variables) {
       if (isExported && value !== undefined) env.set(name, value);
+    }
     return env;
   }
 
   /** Changes parts of the context while a function runs. */
-  async with<T>(changes: Partial<Shell['context']>, run: () => Promise<T>): Promise<T> {
+  async with<T>(changes: Partial<Context>, run: () => Promise<T>): Promise<T> {
     const old = Object.entries(this.context).filter(([key]) => key in changes);
     Object.assign(this.context, changes);
     try {
@@ -181,7 +253,8 @@ export class Shell {
   /** Waits in a way that a caught signal ends at once. The result is then the exit code for that signal. */
   async interruptibly<T>(wait: (signal: AbortSignal) => Promise<T>): Promise<T | number> {
     this.task.signal.throwIfAborted();
-    const { signal } = (this.#waiting = new AbortController());
+    this.#waiting = new AbortController();
+    const { signal } = this.#waiting;
     const onEnd = () => this.#waiting?.abort();
     this.task.signal.addEventListener('abort', onEnd);
     try {
@@ -191,18 +264,25 @@ export class Shell {
     } finally {
       this.task.signal.removeEventListener('abort', onEnd);
     }
-    return 128 + signals[[...this.pendingSignals][0]!];
+    // Only a caught signal leads here, so at least one is pending.
+    const [firstSignal] = this.pendingSignals;
+    return exitCodeForSignal(firstSignal!);
   }
 
-  /** Returns the start of an error message. Ash counts the lines of `sh -c` from 0. */
+  /** Returns the start of an error message, such as "sh: cd: line 3". */
   prefix(builtin?: string): string {
     const { name, isFile, source, position } = this.context;
-    const line = source.slice(0, position).split('\n').length - (this.flags.has('c') ? 1 : 0);
-    const hasLine = (isFile || builtin) && !this.flags.has('i');
-    return [name, builtin, hasLine && `line ${line}`].filter(Boolean).join(': ');
+    // Ash counts the lines of `sh -c` from 0.
+    const firstLine = this.flags.has('c') ? 0 : 1;
+    const linesBefore = source.slice(0, position).split('\n').length - 1;
+    const parts = [name, builtin].filter(Boolean);
+    if ((isFile || builtin) && !this.flags.has('i')) parts.push(`line ${firstLine + linesBefore}`);
+    return parts.join(': ');
   }
 }
 
 function variableBytes(name: string, variable: Variable | undefined): number {
-  return variable ? name.length + (variable.value?.length ?? 0) + sizeOf(variable.rest ?? []) + 8 * itemBytes : 0;
+  if (!variable) return 0;
+  const { value = '', rest = [] } = variable;
+  return name.length + value.length + sizeOf(rest) + 8 * itemBytes;
 }

@@ -1,4 +1,13 @@
-import { forEachChild, parse, type ParseError, type Statement, type SyntaxNode, type Word } from 'unbash';
+// Wraps the parser `unbash`: limits its input, and reports its errors as ash does.
+import {
+  forEachChild,
+  parse,
+  type ParsedScript,
+  type ParseError,
+  type Statement,
+  type SyntaxNode,
+  type Word,
+} from 'unbash';
 import { trimEnd } from '../kernel/bytes.ts';
 import { FatalError, NotSimulated } from '../kernel/errors.ts';
 import { checkSize } from '../kernel/limits.ts';
@@ -12,7 +21,7 @@ const maxScannedBytes = 8 * 1024 * 1024;
 /** An estimate of the memory of a syntax tree for each byte of its source. */
 export const treeBytesPerByte = 32;
 
-export interface Parsed {
+interface Parsed {
   /** As in ash, the lines before a syntax error still run. */
   readonly statements: readonly Statement[];
   readonly error?: ParseError;
@@ -20,42 +29,29 @@ export interface Parsed {
   readonly isIncomplete: boolean;
 }
 
+/** Parses a script. A syntax error is part of the result, but a script beyond the limits throws. */
 export function parseScript(source: string): Parsed {
   checkSize(source.length, maxScriptBytes);
   const costly = source.match(costlyTokens)?.length ?? 0;
-  if (costly > maxCostlyTokens || costly * source.length > maxScannedBytes)
+  if (costly > maxCostlyTokens || costly * source.length > maxScannedBytes) {
     throw new NotSimulated('such a complex script');
+  }
   const script = parse(source);
-  const body = source.slice(0, -1);
-  let isIncomplete = (body.length - trimEnd(body, '\\').length) % 2 === 1;
-  let error: ParseError | undefined;
-  // The errors of a substitution are in its own node.
+  let isIncomplete = endsWithContinuation(source);
+  // The errors of a substitution are in its own node, so the loop visits all nodes as it adds them.
   const nodes: SyntaxNode[] = [script];
   for (const node of nodes) {
-    if (node.type === 'Script') error ??= node.errors?.[0];
+    const error = node.type === 'Script' ? node.errors?.[0] : undefined;
+    if (error) return describeFailure(source, script, error);
     if (node.type === 'HereDoc' && node.delimiter && !node.closing) isIncomplete = true;
-    if (!error) forEachChild(node, (child) => void nodes.push(child));
+    forEachChild(node, (child) => {
+      nodes.push(child);
+    });
   }
-  if (!error) return { statements: script.commands, isIncomplete };
-  const unterminated = script.errors?.find(({ message }) => message.startsWith('unterminated'));
-  const { pos, message } = unterminated ?? error;
-  // The parser reports a missing `then` or `do` after the token that stands in its place.
-  const isClosed = script.errors?.length === 1 && /^expected '(then|do)'/.test(message);
-  const rest = isClosed ? source.slice(0, pos).slice(-20).split(/\W/).at(-1)! : source.slice(pos);
-  const isAtEnd = !isClosed && message.startsWith('expected') && rest.trim() === '';
-  const statements = script.commands.filter((statement) => statement.pos < pos);
-  let start = isAtEnd ? (statements.pop()?.pos ?? 0) : pos;
-  while (statements.length > 0 && !source.slice(statements.at(-1)!.end, start).includes('\n'))
-    start = statements.pop()!.pos;
-  isIncomplete = unterminated !== undefined || (isAtEnd && !message.includes('redirect'));
-  return {
-    statements,
-    isIncomplete,
-    error: { pos, message: `syntax error: ${inWordsOfAsh(message, rest)}` },
-  };
+  return { statements: script.commands, isIncomplete };
 }
 
-/** Parses a word that the shell has put together itself. */
+/** Parses a word that the shell has put together itself, as the argument of the command `:`. */
 export function parseWord(text: string): Word {
   const command = parseScript(`: ${text}`).statements[0]?.command;
   const word = command?.type === 'Command' ? command.args[0] : undefined;
@@ -63,21 +59,78 @@ export function parseWord(text: string): Word {
   return word;
 }
 
+/** Parses the decimal argument of a built-in command such as `exit`. */
+export function parseNumber(text: string): number {
+  if (!/^\d{1,10}$/.test(text)) throw new FatalError(`Illegal number: ${text}`);
+  return Number(text);
+}
+
+/** Returns whether a variable can have this name. */
+export function isName(text: string): boolean {
+  return /^[A-Za-z_]\w*$/.test(text);
+}
+
 export function unknownSyntax(text: string): NotSimulated {
   return new NotSimulated(`the syntax ${text.slice(0, 60).split('\n')[0]}`);
 }
 
+/** Quotes a text so that the shell reads it back unchanged: `it's` becomes `'it'"'"'s'`. */
 export function quote(text: string): string {
   return `'${text.replace(/'+/g, `'"$&"'`)}'`;
 }
 
-function inWordsOfAsh(message: string, rest: string): string {
+/** An odd number of backslashes before the final newline continues the line. */
+function endsWithContinuation(source: string): boolean {
+  const line = source.slice(0, -1);
+  const backslashes = line.length - trimEnd(line, '\\').length;
+  return backslashes % 2 === 1;
+}
+
+function describeFailure(source: string, script: ParsedScript, error: ParseError): Parsed {
+  const unterminated = script.errors?.find(({ message }) => message.startsWith('unterminated'));
+  const { pos, message } = unterminated ?? error;
+  // The parser reports a missing `then` or `do` after the token that stands in its place.
+  const isAfterToken = script.errors?.length === 1 && /^expected '(then|do)'/.test(message);
+  const rest = isAfterToken ? wordBefore(source, pos) : source.slice(pos);
+  const isAtEnd = !isAfterToken && message.startsWith('expected') && rest.trim() === '';
+
+  const begun = script.commands.filter((statement) => statement.pos < pos);
+  // If the script ends too early, the fault is in its last statement.
+  const faultAt = isAtEnd ? (begun.at(-1)?.pos ?? 0) : pos;
+  return {
+    statements: onEarlierLines(source, begun, faultAt),
+    isIncomplete: unterminated !== undefined || (isAtEnd && !message.includes('redirect')),
+    error: { pos, message: `syntax error: ${toAshMessage(message, rest)}` },
+  };
+}
+
+function wordBefore(source: string, position: number): string {
+  const before = source.slice(0, position).slice(-20);
+  return before.replace(/^.*\W/s, '');
+}
+
+/** Ash parses a whole line before it runs any of it, so the statements that share a line with a fault do not run. */
+function onEarlierLines(source: string, statements: Statement[], faultAt: number): Statement[] {
+  let count = statements.length;
+  let lineStart = faultAt;
+  for (const statement of statements.toReversed()) {
+    if (source.slice(statement.end, lineStart).includes('\n')) break;
+    lineStart = statement.pos;
+    count--;
+  }
+  return statements.slice(0, count);
+}
+
+/** Translates a message of the parser. `rest` is the script from the place of the error on. */
+function toAshMessage(message: string, rest: string): string {
   if (message.startsWith('maximum')) throw new FatalError('nesting is too deep');
   if (/^unterminated.*quote/.test(message)) return 'unterminated quoted string';
   if (message.startsWith('unterminated parameter')) return "missing '}'";
   if (message.startsWith('unterminated command')) return 'unexpected end of file (expecting ")")';
   if (message.startsWith('unterminated')) return message;
-  const token = /^unexpected token '(.*)'/.exec(message)?.[1] ?? /\w+|;;|&&|\|\||\S/.exec(rest)?.[0];
+  const namedToken = /^unexpected token '(.*)'/.exec(message)?.[1];
+  const token = namedToken ?? /\w+|;;|&&|\|\||\S/.exec(rest)?.[0];
+  const found = token ? `"${token}"` : 'end of file';
   const expected = /^expected '([^']+)'/.exec(message)?.[1];
-  return `unexpected ${token ? `"${token}"` : 'end of file'}${expected ? ` (expecting "${expected}")` : ''}`;
+  return expected ? `unexpected ${found} (expecting "${expected}")` : `unexpected ${found}`;
 }

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Socket, socketPair } from '../kernel/streams.ts';
-import { header, type HttpRequest, requestHttp, serveHttp } from './http.ts';
+import { header, type HttpRequest } from './http-message.ts';
+import { requestHttp, serveHttp } from './http.ts';
 
 const { signal } = new AbortController();
 const get = { method: 'GET', path: '/', headers: [], body: '' };
@@ -63,7 +64,8 @@ test.each([
 });
 
 test('an abort ends both sides while the answer is pending', async () => {
-  const [[near, far], controller] = [socketPair(), new AbortController()];
+  const [near, far] = socketPair();
+  const controller = new AbortController();
   const served = serveHttp(far, () => new Promise(() => controller.abort()), controller.signal);
   expect(await Promise.all([requestHttp(near, get, controller.signal), served])).toEqual([undefined, undefined]);
 });

@@ -28,6 +28,10 @@ const etc = {
   hosts: '127.0.0.1 localhost\n10.0.0.2 box.sub.test box\n',
   'resolv.conf': 'nameserver 10.0.0.10\nsearch ns.test test\noptions ndots:5\n',
 };
+const maxOutputBytes = 100_000;
+const maxTimers = 1000;
+/** A connection to this port reaches a program that is not simulated. */
+const redisPort = 6379;
 
 /** A Machine with a fake clock and a fake network. Commands whose names start with "no" are not in its image. */
 export class TestContainer {
@@ -72,19 +76,25 @@ export class TestContainer {
   async start(command: string | string[], options: Partial<SpawnOptions> = {}): Promise<Running> {
     const result: Result = { stdout: '', stderr: '', code: undefined };
     const stdin = new Pipe();
+    const collect = (stream: 'stdout' | 'stderr') => (bytes: string) => {
+      if (result[stream].length < maxOutputBytes) result[stream] += bytes;
+    };
     const spawned = this.machine.spawn({
       command: typeof command === 'string' ? ['sh', '-c', command] : command,
       env: new Map([['HOME', '/root']]),
       cwd: '/tmp',
       stdin,
-      stdout: { write: (bytes) => void (result.stdout += result.stdout.length < 100_000 ? bytes : '') },
-      stderr: { write: (bytes) => void (result.stderr += result.stderr.length < 100_000 ? bytes : '') },
-      step: () => void (++this.steps > this.maxSteps && this.machine.killAll()),
+      stdout: { write: collect('stdout') },
+      stderr: { write: collect('stderr') },
+      step: () => this.#step(),
       onNotSimulated: (what) => this.notSimulated.push(what),
       ...options,
     });
     if (typeof spawned === 'string') throw new Error(spawned);
-    const exited = spawned.exited.then((code) => (result.code = code));
+    const exited = spawned.exited.then((code) => {
+      result.code = code;
+      return code;
+    });
     await Promise.race([exited, this.settle()]);
     const type = (keys: string) => stdin.write(keys, new AbortController().signal).then(() => this.settle());
     return { ...spawned, exited, result, type };
@@ -93,13 +103,16 @@ export class TestContainer {
   /** Runs a script without input, and moves the clock. A script that would wait forever is killed. */
   async run(command: string | string[], options: Partial<SpawnOptions> = {}): Promise<Result> {
     const running = await this.start(command, { stdin: undefined, ...options });
-    for (let count = 0; count < 1000 && running.result.code === undefined && this.timers.size > 0; count++)
+    for (let count = 0; count < maxTimers; count++) {
+      if (running.result.code !== undefined || this.timers.size === 0) break;
       await this.fireTimer();
+    }
     if (running.result.code === undefined) running.killTree();
     await running.exited;
     return running.result;
   }
 
+  /** Moves the clock to the earliest timer, and lets the processes react. */
   async fireTimer(): Promise<void> {
     const timer = [...this.timers].reduce((first, other) => (other.atMs < first.atMs ? other : first));
     this.timers.delete(timer);
@@ -108,8 +121,18 @@ export class TestContainer {
     await this.settle();
   }
 
+  /** Resolves when a whole turn of the event loop has passed without a step. */
   async settle(): Promise<void> {
-    for (let before = -1; before !== this.steps; await setImmediate()) before = this.steps;
+    let stepsBefore: number;
+    do {
+      stepsBefore = this.steps;
+      await setImmediate();
+    } while (this.steps !== stepsBefore);
+  }
+
+  #step(): undefined {
+    this.steps++;
+    if (this.steps > this.maxSteps) this.machine.killAll();
   }
 
   #network(): Network {
@@ -123,9 +146,10 @@ export class TestContainer {
         return this.failures.get(server) ?? { code: named.length > 0 ? 'NOERROR' : 'NXDOMAIN', answers };
       },
       connect: (address, port) => {
+        const failure = this.failures.get(address);
+        if (failure) return failure;
         const accept = this.listeners.get(port);
-        if (this.failures.has(address) || !accept)
-          return this.failures.get(address) ?? (port === 6379 ? 'unknown' : 'refused');
+        if (!accept) return port === redisPort ? 'unknown' : 'refused';
         const [near, far] = socketPair();
         accept(far, '10.0.0.2');
         return near;

@@ -1,17 +1,27 @@
-import { Options } from '../commands/arguments.ts';
+import { Options } from '../commands/options.ts';
+import { Condition, untilAborted } from '../kernel/condition.ts';
 import { CommandError, NotSimulated } from '../kernel/errors.ts';
-import { chunks } from '../kernel/open-files.ts';
-import { Condition, type Socket, untilAborted } from '../kernel/streams.ts';
+import { chunks } from '../kernel/reading.ts';
+import type { Socket } from '../kernel/streams.ts';
 import type { Task } from '../kernel/task.ts';
-import { connect, joinHostPort, listen, parsePort, unreachable } from './connections.ts';
-import { requireHost } from './dns.ts';
+import { connect, joinHostPort, listen, parsePort } from './connections.ts';
+import { requireHost } from './resolver.ts';
 
+/** The time that is left for sending after the other end has finished. */
+const lingerMs = 100;
+
+/**
+ * Connects the input and the output to a TCP connection.
+ *
+ *     nc [-v] [-w SECONDS] [-z] HOST PORT    connects; with -z only to see whether the port is open
+ *     nc [-v] [-w SECONDS] -l [-p] PORT      waits for one connection
+ */
 export async function nc(task: Task): Promise<number> {
   const options = new Options(task, 'z v n l w= p=');
   const timeoutMs = options.durationMs('w') || Infinity;
   if (options.has('l')) return relay(task, await acceptOne(task, options, timeoutMs), timeoutMs);
   if (options.has('p')) throw new NotSimulated('the option -p of nc without -l');
-  const [host = '', portText = ''] = options.expect(2, 2);
+  const [host, portText] = options.expect(2, 2);
   const port = parsePort(portText);
   const address = await requireHost(task, host);
   const socket = await connect(task, address, port, timeoutMs);
@@ -27,38 +37,9 @@ export async function nc(task: Task): Promise<number> {
   return options.has('z') ? 0 : relay(task, socket, timeoutMs);
 }
 
-export async function ping(task: Task): Promise<number> {
-  const options = new Options(task, 'q c= i= w= W=');
-  const [host = ''] = options.expect(1, 1);
-  const count = options.count('c', 0) || Infinity;
-  const address = await requireHost(task, host);
-  await task.print(`PING ${host} (${address}): 56 data bytes\n`);
-  let sent = 0;
-  let received = 0;
-  const sendAll = async (signal: AbortSignal) => {
-    while (sent < count) {
-      if (sent > 0) await task.withTimeout(options.durationMs('i') ?? 1000, untilAborted, signal);
-      await task.work();
-      const result = task.system.network.ping(address);
-      if (result === 'outside') throw new CommandError(`sendto: ${unreachable(task, address)}`);
-      const reply = `64 bytes from ${address}: seq=${sent++} ttl=64 time=0.000 ms\n`;
-      if (result === 'answered' && ++received && !options.has('q')) await task.print(reply);
-    }
-    if (received === 0) await task.withTimeout(options.durationMs('W') ?? 10_000, untilAborted, signal);
-  };
-  const interrupted = new Promise<void>((resolve) => task.onSignal('INT', resolve));
-  await task.withTimeout(options.durationMs('w') || Infinity, (signal) => Promise.race([sendAll(signal), interrupted]));
-  const loss = `${Math.floor((100 * (sent - received)) / (sent || 1))}% packet loss`;
-  await task.print(
-    `\n--- ${host} ping statistics ---\n${sent} packets transmitted, ${received} packets received, ${loss}\n`,
-  );
-  if (received > 0) await task.print('round-trip min/avg/max = 0.000/0.000/0.000 ms\n');
-  return received > 0 ? 0 : 1;
-}
-
+/** Listens until the first connection arrives. */
 async function acceptOne(task: Task, options: Options, timeoutMs: number): Promise<Socket> {
-  const operandCount = options.has('p') ? 0 : 1;
-  const port = parsePort(options.expect(operandCount, operandCount)[0] ?? options.get('p')!);
+  const port = parsePort(listeningPort(options));
   const connected = new Condition();
   let accepted: Socket | undefined;
   const close = listen(task, '', port, (socket) => {
@@ -68,9 +49,17 @@ async function acceptOne(task: Task, options: Options, timeoutMs: number): Promi
     connected.notify();
   });
   if (options.has('v')) await task.printError(`listening on [::]:${port} ...\n`);
+  // A client may have connected while the message was printed.
   if (!accepted) await task.withTimeout(timeoutMs, (signal) => connected.wait(signal));
   if (!accepted) throw new CommandError('timed out');
   return accepted;
+}
+
+function listeningPort(options: Options): string {
+  const port = options.get('p');
+  if (port === undefined) return options.expect(1, 1)[0];
+  options.expect(0, 0);
+  return port;
 }
 
 /** Copies in both directions until the other end closes the connection, or is silent for the given time. */
@@ -83,11 +72,12 @@ async function relay(task: Task, socket: Socket, timeoutMs: number): Promise<num
   // After a failed write, the answer of the other end is still of interest.
   const sent = send().catch(() => socket.end());
   for (;;) {
+    // The object keeps the received text "timeout" apart from a real timeout.
     const result = await task.withTimeout(timeoutMs, async (signal) => ({ bytes: await socket.read(signal) }));
     if (result === 'timeout' || result.bytes === undefined) break;
     await task.print(result.bytes);
   }
   // A real network is slower than a pipe, so `echo hello | nc -l` also answers a client that sends nothing.
-  await task.withTimeout(100, (signal) => Promise.race([sent, untilAborted(signal)]));
+  await task.withTimeout(lingerMs, (signal) => Promise.race([sent, untilAborted(signal)]));
   return 0;
 }

@@ -31,11 +31,14 @@ export function Controls({ onAbout }: { readonly onAbout: () => void }): VNode {
   const switches = parts.map((part) => {
     const starts = stopped.includes(part);
     const isNode = part.startsWith('node');
-    return item(`${starts ? 'Start' : 'Stop'} ${isNode ? '' : 'the '}${part}`, 'One moment', async () => {
+    const verb = starts ? 'Start' : 'Stop';
+    const label = isNode ? `${verb} ${part}` : `${verb} the ${part}`;
+    return item(label, 'One moment', async () => {
       await cluster.setRunning(part, starts);
       setStopped(starts ? stopped.filter((one) => one !== part) : [...stopped, part]);
-      if (isNode && !starts)
+      if (isNode && !starts) {
         showToast('The cluster notices after 40 s, and replaces the pods 5 minutes later. The clock can skip this.');
+      }
     });
   });
   const steps = Object.entries(clockSteps).map(([name, ms]) =>

@@ -7,10 +7,15 @@ export const sharedExerciseKey = 'shared-exercise';
 /** The values that the browser has refused to keep. */
 const unsaved = new Map<string, string | null>();
 
+/** Lets the dashboard use the worker and the static files in place of its server. */
 export const dashboardHost: Host = {
   async fetch(url, { method = 'GET', headers, body, signal }) {
-    const sent = [method, pathOf(url), headers as Record<string, string>, body as string | undefined] as const;
-    const { status, contentType, text } = await cluster.request(...sent);
+    const { status, contentType, text } = await cluster.request(
+      method,
+      pathOf(url),
+      headers as Record<string, string>,
+      body as string | undefined,
+    );
     signal?.throwIfAborted();
     return new Response(text || null, { status, headers: { 'content-type': contentType } });
   },
@@ -28,8 +33,10 @@ export const dashboardHost: Host = {
 const pathOf = (url: string): string => url.slice('/cluster'.length);
 
 function getItem(key: string): string | null {
+  const value = unsaved.get(key);
+  if (value !== undefined) return value;
   try {
-    return unsaved.has(key) ? unsaved.get(key)! : localStorage.getItem(dataName + key);
+    return localStorage.getItem(dataName + key);
   } catch {
     // The worker reports that storage is forbidden.
     return null;
@@ -79,7 +86,10 @@ class WorkerSocket extends EventTarget {
     if (this.readyState === WebSocket.CLOSED) return;
     this.readyState = WebSocket.OPEN;
     this.dispatchEvent(new Event('open'));
-    for (let data; (data = await cluster.readSocket(this.#id)) !== undefined; )
+    for (;;) {
+      const data = await cluster.readSocket(this.#id);
+      if (data === undefined) return;
       this.dispatchEvent(new MessageEvent('message', { data }));
+    }
   }
 }

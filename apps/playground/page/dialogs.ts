@@ -7,18 +7,24 @@ import { reset } from './cluster.ts';
 export const openDialog = createStore<VNode | undefined>(undefined);
 
 const ways = [
-  ['/tour', 'Take the tour', 'Follow a new pod through the cluster, message by message.'],
-  ['/exercises', 'Solve an exercise', 'Something is broken. Find it, and repair it.'],
-  ['/picture', 'Open the terminal', 'Use kubectl on an empty cluster, and watch each command travel.'],
-] as const;
+  { view: '/tour', title: 'Take the tour', text: 'Follow a new pod through the cluster, message by message.' },
+  { view: '/exercises', title: 'Solve an exercise', text: 'Something is broken. Find it, and repair it.' },
+  {
+    view: '/picture',
+    title: 'Open the terminal',
+    text: 'Use kubectl on an empty cluster, and watch each command travel.',
+  },
+];
 
-let count = 0;
+/** Each dialog gets a new key, so that it inherits no state from the one before. */
+let dialogCount = 0;
 
 /** Shows a dialog until it answers. @throws {Error} if another one is open */
 export async function ask<T>(create: (answer: (value?: T) => void) => VNode): Promise<T | undefined> {
   if (openDialog.get() !== undefined) throw new Error('another dialog is open');
+  dialogCount++;
   const answer = await new Promise<T | undefined>((resolve) =>
-    openDialog.set(html`<div key=${count++}>${create(resolve)}</div>`),
+    openDialog.set(html`<div key=${dialogCount}>${create(resolve)}</div>`),
   );
   // Closing the dialog before its removal returns the focus.
   document.querySelector('dialog')?.close();
@@ -31,7 +37,7 @@ export function welcome(): Promise<string | undefined> {
   return ask<string>(
     (answer) => html`<${Dialog} title="Kubernetes in this tab" onClose=${() => answer()}>
       <p>The API server, the store, the scheduler and the controllers of Wherry really run here; the nodes and their containers are simulated.</p>
-      ${ways.map(([view, title, text]) => html`<button class="button way" onClick=${() => answer(view)}><b>${title}</b> ${text}</button>`)}
+      ${ways.map(({ view, title, text }) => html`<button class="button way" onClick=${() => answer(view)}><b>${title}</b> ${text}</button>`)}
       <p class="muted">Nothing leaves your browser. There are no webhooks, certificates or service account tokens.${' '}
         <a href="licenses.txt" target="_blank">Licenses</a></p>
     <//>`,

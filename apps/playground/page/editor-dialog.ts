@@ -19,8 +19,11 @@ function EditorDialog({ name, text, answer }: { name: string; text: string; answ
   const actions = html`<button class="button" onClick=${() => answer()}>Cancel</button>
     <button class="button button-primary" title="Ctrl-S" onClick=${save}>Save</button>`;
   // Users of vi press Escape by habit, which must not discard their text.
+  const ignoreEscape = (event: KeyboardEvent): void => {
+    if (event.key === 'Escape') event.preventDefault();
+  };
   return html`<${Dialog} title=${name} actions=${actions} onClose=${() => answer()}>
-    <div onKeyDown=${(event: KeyboardEvent) => event.key === 'Escape' && event.preventDefault()}>
+    <div onKeyDown=${ignoreEscape}>
       <${TextEditor} label=${`Text of ${name}`} initialText=${text} view=${view} check=${check} onSubmit=${save} />
     </div>
   <//>`;

@@ -20,7 +20,8 @@ interface Offer {
 export async function followLink(fragment: string): Promise<string> {
   try {
     const offer = await readOffer(fragment);
-    if (await ask((answer) => html`<${OfferDialog} ...${offer} answer=${answer} />`)) return await apply(offer);
+    const agrees = await ask((answer) => html`<${OfferDialog} ...${offer} answer=${answer} />`);
+    if (agrees) return await apply(offer);
   } catch (error) {
     warn(`This link cannot be used. ${(error as Error).message.slice(0, 300)}`);
   }
@@ -51,7 +52,8 @@ async function apply({ text, exercise }: Offer): Promise<string> {
     await cluster.type('kubectl apply -f link.yaml\r');
     return '/picture';
   }
-  await (await ExerciseRunner.create('default')).start(exercise);
+  const runner = await ExerciseRunner.create('default');
+  await runner.start(exercise);
   if (text !== undefined) dashboardHost.storage.setItem(sharedExerciseKey, text);
   return '/exercises';
 }

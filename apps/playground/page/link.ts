@@ -31,8 +31,14 @@ export async function unpackLink(fragment: string): Promise<string> {
     const base64 = decodeURIComponent(fragment.slice(prefix.length)).replaceAll('-', '+').replaceAll('_', '/');
     const packed = new Blob([Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0))]).stream();
     const reader = packed.pipeThrough(new DecompressionStream('gzip')).getReader();
-    for (let chunk; (chunk = (await reader.read()).value); text += decoder.decode(chunk, { stream: true }))
-      if ((size += chunk.length) > maxTextBytes) throw new Error(tooLarge);
+    // The size is checked for each chunk, because a short link can unpack to a huge text.
+    for (;;) {
+      const { value: chunk } = await reader.read();
+      if (chunk === undefined) break;
+      size += chunk.length;
+      if (size > maxTextBytes) throw new Error(tooLarge);
+      text += decoder.decode(chunk, { stream: true });
+    }
     // kubectl takes a carriage return for the end of a line, so the page must show it as one.
     return (text + decoder.decode()).replaceAll(/\r\n?/g, '\n');
   } catch (cause) {

@@ -27,7 +27,9 @@ setHost(dashboardHost);
 Object.assign(window, { dashboardHost });
 restoreTheme();
 acceptDrops(window);
-addEventListener('hashchange', () => isLink(location.hash) && location.reload());
+addEventListener('hashchange', () => {
+  if (isLink(location.hash)) location.reload();
+});
 // A link stays in the address until the cluster runs, so that it outlasts a reset of damaged data.
 phase.subscribe(() => {
   if (phase.get() === 'running' && !location.hash.startsWith('#/')) history.replaceState(null, '', '#/picture');
@@ -37,7 +39,11 @@ void begin(location.hash);
 
 async function begin(fragment: string): Promise<void> {
   if (fragment === '') return offerWays();
-  if (isLink(fragment)) location.replace(`#${await (await import('./link-dialog.ts')).followLink(fragment)}`);
+  if (isLink(fragment)) {
+    const { followLink } = await import('./link-dialog.ts');
+    const view = await followLink(fragment);
+    location.replace(`#${view}`);
+  }
   focusTerminal();
 }
 
@@ -85,8 +91,9 @@ function Playground(): VNode {
 function NotRunning({ reason }: { readonly reason: keyof typeof waitingTexts | Error }): VNode {
   const reload = (label: string) =>
     html`<button class="button button-primary" onClick=${() => location.reload()}>${label}</button>`;
-  if (typeof reason === 'string')
+  if (typeof reason === 'string') {
     return html`<main class="tab-message"><p role="status">${waitingTexts[reason]}</p>${reason === 'moved' && reload('Use it here')}</main>`;
+  }
   // The remedies in the store's messages are for hosts.
   return html`<main class="tab-message">
     <p role="alert">The cluster cannot start. It needs a browser from 2025 or later. If its saved data is damaged, reset it.</p>

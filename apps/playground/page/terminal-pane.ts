@@ -25,25 +25,30 @@ export function TerminalPane(): VNode {
   const head = useRef<HTMLElement>(null);
   const size = useStore(terminalSize);
   useLayoutEffect(() => {
+    // Both elements exist when an effect runs.
+    const element = screen.current!;
     const leave = () => (head.current!.lastElementChild as HTMLElement).focus();
-    const { terminal, dispose } = createTerminal(screen.current!, leave);
+    const { terminal, dispose } = createTerminal(element, leave);
     // The table of `kubectl get pods` then fits on a phone.
     if (innerWidth < 480) terminal.options.fontSize = 11;
     terminal.onData((keys) => void cluster.type(keys));
     terminal.onResize(({ cols, rows }) => void cluster.resize(cols, rows));
     const leaveToBrowser = (event: KeyboardEvent): void => {
-      if (event.ctrlKey && (event.key === 'v' || (event.key === 'c' && terminal.hasSelection())))
-        event.stopPropagation();
+      const copiesOrPastes = event.key === 'v' || (event.key === 'c' && terminal.hasSelection());
+      if (event.ctrlKey && copiesOrPastes) event.stopPropagation();
     };
-    screen.current!.addEventListener('keydown', leaveToBrowser, { capture: true });
+    element.addEventListener('keydown', leaveToBrowser, { capture: true });
     // The next Ctrl-C interrupts again.
-    screen.current!.addEventListener('copy', () => terminal.clearSelection());
+    element.addEventListener('copy', () => terminal.clearSelection());
     opened.resolve(terminal);
     return dispose;
   }, []);
   const press = (keys: string) => () => cluster.type(keys).then(focusTerminal);
-  const toggle = (other: typeof size, label: string, back: string): VNode =>
-    html`<button class="button button-quiet" onClick=${() => terminalSize.set(size === other ? 'normal' : other)}>${size === other ? back : label}</button>`;
+  const toggle = (other: typeof size, label: string, backLabel: string): VNode => {
+    const isActive = size === other;
+    const onClick = () => terminalSize.set(isActive ? 'normal' : other);
+    return html`<button class="button button-quiet" onClick=${onClick}>${isActive ? backLabel : label}</button>`;
+  };
   return html`<section class="tab-terminal" aria-label="Terminal">
     <header ref=${head}>
       <p><b>Terminal</b> <span class="muted">Shift-Esc leaves it</span></p>

@@ -28,7 +28,9 @@ export class MemoryNetwork {
   };
 }
 
-/** Returns the part of Node's ClientRequest that the apiserver uses: a stream for the body, and the event `response`. */
+/**
+ * Returns the part of Node's ClientRequest that the apiserver uses: a stream for the body, and the event `response`.
+ */
 export function openRequest(
   server: Pick<MemoryServer, 'connect'>,
   { method, path, headers, signal }: Partial<BackendRequest>,

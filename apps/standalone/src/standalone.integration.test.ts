@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import {
-  getCondition,
   isPodReady,
   configMaps,
   deployments,
@@ -12,6 +11,7 @@ import {
   persistentVolumeClaims,
   persistentVolumes,
   pods,
+  readyCondition,
   secrets,
   storageClasses,
   volumeAnnotations,
@@ -217,7 +217,7 @@ test('image pulls, containers and readiness fail as configured', async () => {
   });
   await podIs(cluster, 'crash', (found) => (found.status?.containerStatuses?.[0]?.restartCount ?? 0) >= 2);
   const unready = await podIs(cluster, 'unready', (found) => found.status?.phase === 'Running');
-  expect(getCondition(unready?.status?.conditions, 'Ready')).toMatchObject({
+  expect(readyCondition(unready)).toMatchObject({
     status: 'False',
     reason: 'ContainersNotReady',
   });
@@ -287,11 +287,7 @@ test('the pods of a failed node are replaced, and removed when the node returns'
   const left = running.find(isPodReady)!;
   const name = left.spec.nodeName!;
   cluster.nodes.stop(name);
-  const lost = await cluster.waitFor(
-    nodes,
-    { name },
-    (node) => getCondition(node?.status?.conditions, 'Ready')?.status === 'Unknown',
-  );
+  const lost = await cluster.waitFor(nodes, { name }, (node) => readyCondition(node)?.status === 'Unknown');
   expect(lost?.metadata.name).toBe(name);
   const onLost = async () =>
     (await cluster.client.resource(pods).list({ namespace, fieldSelector: `spec.nodeName=${name}` })).items;

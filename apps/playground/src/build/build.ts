@@ -47,19 +47,18 @@ export async function buildPlayground(): Promise<Map<string, string | Uint8Array
     define: { workerFile: JSON.stringify(basename(worker.outputFiles[0]!.path)) },
   });
   const files = new Map<string, string | Uint8Array>();
-  for (const { path, contents } of [...worker.outputFiles, ...page.outputFiles])
+  for (const { path, contents } of [...worker.outputFiles, ...page.outputFiles]) {
     files.set(`page/${basename(path)}`, contents);
+  }
   for (const [path, contents] of await readDataFiles()) files.set(path.slice(1), contents);
   // File servers take *.ts for a video, and name no encoding.
   for (const [path, text] of await readLinkedSources()) files.set(`${path.slice(1)}.txt`, `\uFEFF${text.toString()}`);
   const find = (name: string): string => files.keys().find((path) => path.startsWith(`page/${name}-`))!;
-  return files
-    .set('index.html', documentOf(find('playground'), find('style')))
-    .set('dashboard.html', documentOf(find('dashboard'), find('style')))
-    .set(
-      'licenses.txt',
-      `${await read('LICENSE')}\n${readLicenseNotices(checkoutRoot, [worker.metafile, page.metafile])}`,
-    );
+  files.set('index.html', documentOf(find('playground'), find('style')));
+  files.set('dashboard.html', documentOf(find('dashboard'), find('style')));
+  const notices = readLicenseNotices(checkoutRoot, [worker.metafile, page.metafile]);
+  files.set('licenses.txt', `${await read('LICENSE')}\n${notices}`);
+  return files;
 }
 
 function documentOf(script: string, style: string): string {

@@ -13,16 +13,26 @@ type Replacement = Readonly<Record<string, string>>;
 const http = { './http.ts': 'Agent createServer request STATUS_CODES' };
 
 /** Node's modules, libraries, and files of Wherry that the worker cannot use as they are. */
-// biome-ignore format: one row for each module
 const replacements: Readonly<Record<string, Replacement>> = {
   'node:async_hooks': { absent: 'AsyncLocalStorage' },
   'node:buffer': { './buffer.ts': 'Buffer isAscii isUtf8' },
   'node:child_process': { './child-process.ts': 'spawn', absent: 'execFile' },
-  'node:crypto': { './crypto.ts': 'createHash createHmac hash randomBytes randomFillSync randomInt randomUUID timingSafeEqual', absent: 'createPrivateKey createPublicKey generateKeyPairSync X509Certificate' },
+  'node:crypto': {
+    './crypto.ts': 'createHash createHmac hash randomBytes randomFillSync randomInt randomUUID timingSafeEqual',
+    absent: 'createPrivateKey createPublicKey generateKeyPairSync X509Certificate',
+  },
   'node:dns/promises': { absent: 'lookup' },
   'node:events': { 'events/': 'EventEmitter once' },
-  'node:fs': { './fs.ts': 'constants existsSync globSync mkdirSync readdirSync readFileSync renameSync rmSync statSync writeFileSync', absent: 'accessSync closeSync createReadStream fchmodSync fchownSync fstatSync fsyncSync openSync statfsSync writeSync' },
-  'node:fs/promises': { './fs.ts': 'constants mkdir mkdtemp open readdir readFile rename rm stat writeFile', absent: 'access appendFile chmod chown lstat readlink realpath rmdir symlink' },
+  'node:fs': {
+    './fs.ts':
+      'constants existsSync globSync mkdirSync readdirSync readFileSync renameSync rmSync statSync writeFileSync',
+    absent:
+      'accessSync closeSync createReadStream fchmodSync fchownSync fstatSync fsyncSync openSync statfsSync writeSync',
+  },
+  'node:fs/promises': {
+    './fs.ts': 'constants mkdir mkdtemp open readdir readFile rename rm stat writeFile',
+    absent: 'access appendFile chmod chown lstat readlink realpath rmdir symlink',
+  },
   'node:http': http,
   'node:http2': { './small-modules.ts': 'constants', absent: 'Http2ServerRequest' },
   'node:https': http,
@@ -41,11 +51,17 @@ const replacements: Readonly<Record<string, Replacement>> = {
   'node:timers/promises': { './timers.ts': 'setImmediate setTimeout' },
   'node:tls': { './small-modules.ts': 'createSecureContext', absent: 'connect' },
   'node:url': { './small-modules.ts': 'URL', absent: 'fileURLToPath' },
-  'node:util': { './small-modules.ts': 'inspect isDeepStrictEqual promisify types', absent: 'stripVTControlCharacters' },
+  'node:util': {
+    './small-modules.ts': 'inspect isDeepStrictEqual promisify types',
+    absent: 'stripVTControlCharacters',
+  },
   'node:v8': { './small-modules.ts': 'getHeapStatistics', absent: 'getHeapSpaceStatistics setFlagsFromString' },
   'node:vm': { './small-modules.ts': 'createContext Script' },
   'node:worker_threads': { absent: 'Worker' },
-  'node:zlib': { './zlib.ts': 'constants crc32 deflateRaw deflateRawSync inflateRawSync', absent: 'createDeflate createGunzip createGzip createInflate' },
+  'node:zlib': {
+    './zlib.ts': 'constants crc32 deflateRaw deflateRawSync inflateRawSync',
+    absent: 'createDeflate createGunzip createGzip createInflate',
+  },
 
   level: { absent: 'Level' },
   pino: { './small-modules.ts': 'destination pino stdSerializers stdTimeFunctions' },
@@ -90,6 +106,7 @@ export const replacementPlugin: Plugin = {
   },
 };
 
+/** Returns the source of a module that exports the names of one replacement. */
 function moduleOf(module: string): OnLoadResult {
   const sources = Object.entries(replacements[module]!).map(([from, names]) => ({ from, names: names.split(' ') }));
   const absent = (name: string): string =>

@@ -11,16 +11,24 @@ export function createApp(): App {
   let onError: Parameters<App['setErrorHandler']>[0];
   const handle = async (request: AppRequest, raw: Parameters<RequestListener>[1]): Promise<void> => {
     let isAnswered = false;
-    const reply = { raw, hijack: () => (isAnswered = true) };
+    const reply = {
+      raw,
+      hijack: () => {
+        isAnswered = true;
+      },
+    };
     const path = request.raw.url!.split('?')[0]!;
     const prefix = routes.keys().find((url) => url.endsWith('*') && path.startsWith(url.slice(0, -1)));
     try {
       for (const hook of hooks) {
         const next = Promise.withResolvers<void>();
-        await (hook(request, reply, next.resolve) ?? next.promise);
+        // As in fastify, a hook either returns a promise or calls its third argument.
+        const returned = hook(request, reply, next.resolve);
+        await (returned ?? next.promise);
         if (isAnswered) return;
       }
-      await (routes.get(prefix ?? path) ?? notFound)(request, reply);
+      const handler = routes.get(prefix ?? path) ?? notFound;
+      await handler(request, reply);
     } catch (error) {
       await onError(error, request, reply);
     }
@@ -31,8 +39,12 @@ export function createApp(): App {
     routing,
     addHook: (_name, hook) => hooks.push(hook),
     all: (url, handler) => routes.set(url, handler),
-    setNotFoundHandler: (handler) => (notFound = handler),
-    setErrorHandler: (handler) => (onError = handler),
+    setNotFoundHandler: (handler) => {
+      notFound = handler;
+    },
+    setErrorHandler: (handler) => {
+      onError = handler;
+    },
     ready: async () => undefined,
   };
 }

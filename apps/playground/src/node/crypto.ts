@@ -18,14 +18,17 @@ export const randomBytes = (size: number): Buffer => randomFillSync(Buffer.alloc
 /** The time of a comparison reveals nothing here, because the only client is the administrator. */
 export const timingSafeEqual = (first: Buffer, second: Buffer): boolean => first.equals(second);
 
-export function randomInt(first: number, second?: number): number {
-  const [min, max] = second === undefined ? [0, first] : [first, second];
+/** With one argument, that argument is the upper bound. */
+export function randomInt(min: number, max?: number): number {
+  if (max === undefined) return randomInt(0, min);
   return min + (randomBytes(6).readUIntBE(0, 6) % (max - min));
 }
 
+/** Returns a UUID of version 4, in which two digits name the version and the variant. */
 export function randomUUID(): string {
   const digits = randomBytes(15).toString('hex');
-  return digits.replace(/(.{8})(.{4})(.{3})(.{3})/, `$1-$2-4$3-${'89ab'[randomInt(4)]}$4-`);
+  const variant = '89ab'[randomInt(4)];
+  return digits.replace(/(.{8})(.{4})(.{3})(.{3})/, `$1-$2-4$3-${variant}$4-`);
 }
 
 function asNodeHash(state: { update(bytes: Uint8Array): unknown; digest(): Uint8Array }) {

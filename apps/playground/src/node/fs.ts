@@ -37,7 +37,8 @@ export function readFileSync(path: string, encoding?: BufferEncoding): string | 
   return at(path, (name) => {
     const { data } = files.require(name);
     if (data === undefined) throw new Error('Is a directory');
-    return encoding === undefined ? Buffer.from(data, 'latin1') : Buffer.from(data, 'latin1').toString(encoding);
+    const bytes = Buffer.from(data, 'latin1');
+    return encoding === undefined ? bytes : bytes.toString(encoding);
   });
 }
 
@@ -48,7 +49,8 @@ export function writeFileSync(
 ): void {
   at(typeof file === 'string' ? file : file.path, (name) => {
     if (flag === 'wx') files.create(name, { data: '', mode: 0o600 });
-    files.openForWriting(name, false)(Buffer.from(content).toString('latin1'));
+    const append = files.openForWriting(name, false);
+    append(Buffer.from(content).toString('latin1'));
   });
 }
 

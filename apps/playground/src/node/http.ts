@@ -97,12 +97,14 @@ async function upgrade(sent: Writable, options: RequestOptions & TransportReques
 }
 
 function serverAt({ host = '', hostname = host, port }: Omit<RequestOptions, 'path'>): HttpServer {
-  const server = isLocal(hostname) && findServer(hostname, Number(port));
+  const isReachable = isLocal(hostname);
+  const server = isReachable ? findServer(hostname, Number(port)) : undefined;
   if (server instanceof HttpServer) return server;
-  const reason = server === false ? 'a cluster in a browser connects to no other server' : 'connection refused';
+  const reason = isReachable ? 'connection refused' : 'a cluster in a browser connects to no other server';
   throw new ConnectionError(hostname, `${hostname}:${port}: ${reason}`, { sent: false });
 }
 
+/** Returns headers as Node has them. Accept-Encoding is left out, because the worker has no gzip. */
 function toHeaders(pairs: readonly (readonly [string, unknown])[]): Record<string, string | string[]> {
   const kept = pairs.filter(([name, value]) => value !== undefined && name.toLowerCase() !== 'accept-encoding');
   return Object.fromEntries(

@@ -40,12 +40,12 @@ export class Server extends EventEmitter {
     return this.#address;
   }
 
+  /** Accepts both forms of Node: `listen(port, host, callback)` and `listen({ host, port }, callback)`. */
   listen(first: number | { host?: string; port?: number }, ...rest: unknown[]): this {
     const { host = '127.0.0.1', port = 0 } =
       typeof first === 'number' ? { port: first, host: rest[0] as string } : first;
     if (typeof rest.at(-1) === 'function') this.once('listening', rest.at(-1) as () => void);
-    const code = isLocal(host) ? findServer(host, port) && 'EADDRINUSE' : 'EADDRNOTAVAIL';
-    const error = code && Object.assign(new Error(`listen ${code}: ${host}:${port} is in use or not local`), { code });
+    const error = listenError(host, port);
     this.#address = { address: host, family: familyOf(host), port: port || firstFreePort };
     while (findServer(host, this.#address.port)) this.#address.port++;
     if (!error) servers.add(this);
@@ -62,6 +62,12 @@ export class Server extends EventEmitter {
     queueMicrotask(() => this.emit('close'));
     return done ? this.once('close', done) : this;
   }
+}
+
+function listenError(host: string, port: number): Error | undefined {
+  if (isLocal(host) && !findServer(host, port)) return undefined;
+  const code = isLocal(host) ? 'EADDRINUSE' : 'EADDRNOTAVAIL';
+  return Object.assign(new Error(`listen ${code}: ${host}:${port} is in use or not local`), { code });
 }
 
 const familyOf = (host: string): string => (isIP(host) === 6 ? 'IPv6' : 'IPv4');

@@ -35,16 +35,24 @@ export class DashboardRelay {
     const { signal } = socket.closed;
     const accept = streamProtocols[protocol];
     this.#sockets.set(id, socket);
-    if (accept !== undefined) return void (socket.messages = this.#stream(path, accept, signal));
+    if (accept !== undefined) {
+      socket.messages = this.#stream(path, accept, signal);
+      return;
+    }
     const webSocket = await this.#client.webSocket(path, {}, [protocol], signal);
     const messages = new Readable({ objectMode: true, read: () => webSocket.resume() });
-    webSocket.on('message', (data) => messages.push(data) || webSocket.pause()).on('close', () => messages.push(null));
+    webSocket.on('message', (data) => {
+      const hasRoom = messages.push(data);
+      if (!hasRoom) webSocket.pause();
+    });
+    webSocket.on('close', () => messages.push(null));
     socket.messages = messages.iterator();
     socket.send = (data) => webSocket.send(data);
   }
 
   async read(id: number): Promise<string | ArrayBuffer | undefined> {
-    const message = (await this.#sockets.get(id)?.messages?.next())?.value ?? undefined;
+    const next = await this.#sockets.get(id)?.messages?.next();
+    const message = next?.value ?? undefined;
     return typeof message === 'object' ? new Uint8Array(message).buffer : message;
   }
 
@@ -57,6 +65,7 @@ export class DashboardRelay {
     this.#sockets.delete(id);
   }
 
+  /** Yields the status of a response as JSON, and then its body. */
   async *#stream(requested: string, accept: string, signal: AbortSignal): AsyncGenerator<string | Buffer, void> {
     const path = requested.replace(/^\/apiservers\/0/, '');
     const { status, body } = await this.#client.forward({

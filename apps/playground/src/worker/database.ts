@@ -51,8 +51,10 @@ export class Database {
 
   /** Writes records in one transaction. The value undefined deletes one. Never resolves in a tab that lost the data. */
   write(records: readonly (readonly [string, unknown])[]): Promise<void> {
-    if (this.#waiting.size === 0 && records.length > 0)
+    // Only the first waiting record plans a flush. Later ones join its transaction.
+    if (this.#waiting.size === 0 && records.length > 0) {
       this.#written = this.#written.then(() => this.#flush()).catch((error: Error) => this.#stopSaving(error));
+    }
     for (const [key, value] of records) this.#waiting.set(key, value);
     return this.#written;
   }
@@ -63,7 +65,12 @@ export class Database {
     if (this.#connection === undefined) return;
     const { store, done } = this.#connection.transaction(table, 'readwrite');
     const change = async (): Promise<unknown> => {
-      if ((await store.get('owner')) !== this.#owner) return new Promise(() => this.#page.moved());
+      const owner: unknown = await store.get('owner');
+      if (owner !== this.#owner) {
+        this.#page.moved();
+        // The write must never count as saved. The page ends this worker.
+        return new Promise(() => {});
+      }
       return Promise.all(
         records.map(([key, value]) => (value === undefined ? store.delete(key) : store.put(value, key))),
       );

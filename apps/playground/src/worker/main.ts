@@ -27,7 +27,8 @@ expose({
   },
   async setRunning(part, isRunning) {
     const verb = isRunning ? 'start' : 'stop';
-    await (part === 'scheduler' || part === 'controllers' ? cluster.components[verb](part) : cluster.nodes[verb](part));
+    if (part === 'scheduler' || part === 'controllers') await cluster.components[verb](part);
+    else await cluster.nodes[verb](part);
   },
   advanceClock: (durationMs) => cluster.clock.advance(durationMs),
   type: (keys) => terminal.type(keys),

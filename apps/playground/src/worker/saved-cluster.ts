@@ -18,19 +18,25 @@ export async function openSavedCluster(name: string, page: PageApi): Promise<Sav
   const database = new Database(page);
   const records = await database.open(name);
   const below = <T>(prefix: string): [string, T][] =>
-    [...records].flatMap(([key, value]) => (key.startsWith(prefix) ? [[key.slice(prefix.length), value as T]] : []));
+    [...records]
+      .filter(([key]) => key.startsWith(prefix))
+      .map(([key, value]) => [key.slice(prefix.length), value as T]);
   const clock = new SimulatedClock(records.get('aheadMs') as number | undefined);
   let phase: 'loading' | 'starting' | 'running' = 'loading';
   let shownMs = 0;
   const saveBelow = (prefix: string) => async (operations: readonly DiskOperation[]) => {
-    if (clock.aheadMs !== shownMs) page.setClock((shownMs = clock.aheadMs));
+    if (clock.aheadMs !== shownMs) {
+      shownMs = clock.aheadMs;
+      page.setClock(shownMs);
+    }
     if (phase === 'loading') return;
     // Without a copy, the browser would save the whole buffer of which the value is a part.
     const changes = operations.map(
       (one) => [prefix + one.key, one.type === 'put' ? new Uint8Array(one.value) : undefined] as const,
     );
     const written = database.write([...changes, ['aheadMs', clock.aheadMs]]);
-    await Promise.all([nextTurn(), phase === 'running' && written]);
+    if (phase === 'running') await Promise.all([nextTurn(), written]);
+    else await nextTurn();
   };
   const dataDirectory = new MemoryDataDirectory({
     beforeLogBatch: saveBelow('log/'),
@@ -46,13 +52,21 @@ export async function openSavedCluster(name: string, page: PageApi): Promise<Sav
   records.clear();
   void keepFilesSaved(database);
   phase = 'starting';
-  return { clock, dataDirectory, started: () => (phase = 'running') };
+  return {
+    clock,
+    dataDirectory,
+    started: () => {
+      phase = 'running';
+    },
+  };
 }
 
 async function keepFilesSaved(database: Database): Promise<never> {
   const { signal } = new AbortController();
-  for (let saved = new Map(lastingFiles.entries()); ; ) {
+  let saved = new Map(lastingFiles.entries());
+  for (;;) {
     const current = new Map(lastingFiles.entries());
+    // The wait begins before the write, so that no change during the write is missed.
     const changed = lastingFiles.changed.wait(signal);
     const paths = [...saved.keys(), ...current.keys()].filter((path) => saved.get(path) !== current.get(path));
     await database.write(paths.map((path) => [`file/${path}`, current.get(path)]));

@@ -24,15 +24,26 @@ export class TabLimits implements FaultInjector {
     if (info.verb !== 'create') return;
     if (info.group === 'certificates.k8s.io') throw forbidden(info, '', 'a cluster in a browser has no certificates');
     if (info.group !== '') return;
-    if (info.subresource === 'token')
+    if (info.subresource === 'token') {
       throw forbidden(
         info,
         info.name,
         `a cluster in a browser issues no tokens. Use --as=system:serviceaccount:${info.namespace}:${info.name}`,
       );
+    }
     if (info.resource !== 'pods' || info.subresource !== '') return;
-    if (this.#pods >= maxPods) await (this.#counted ??= this.#count().finally(() => (this.#counted = undefined)));
-    if (this.#pods++ < maxPods) return void this.#creating.add(info);
+    if (this.#pods >= maxPods) {
+      // Requests that arrive together share one count.
+      this.#counted ??= this.#count().finally(() => {
+        this.#counted = undefined;
+      });
+      await this.#counted;
+    }
+    this.#pods++;
+    if (this.#pods <= maxPods) {
+      this.#creating.add(info);
+      return;
+    }
     this.#warn(
       `A cluster in a browser has at most ${maxPods} pods. Scale down or delete a workload, or reset the cluster.`,
     );
@@ -41,8 +52,9 @@ export class TabLimits implements FaultInjector {
 
   beforeAnswer({ info }: FaultRequest, error: unknown): undefined {
     this.#creating.delete(info);
-    if (error instanceof Error && error.message.includes('database space exceeded'))
+    if (error instanceof Error && error.message.includes('database space exceeded')) {
       this.#warn(`A cluster in a browser stores at most ${maxStoreBytes >> 20} MiB. Reset the cluster to go on.`);
+    }
   }
 
   watchOpened(): WatchFaults {

@@ -72,7 +72,8 @@ async function sendLines(
       .map((line) => (timestamps ? `${new Date(line.atMs).toISOString().replace('Z', '000000Z')} ` : '') + line.bytes)
       .join('')
       .slice(0, leftBytes);
-    [next, leftBytes] = [end(), leftBytes - bytes.length];
+    next = end();
+    leftBytes -= bytes.length;
     if (bytes !== '') await writeToClient(response, Buffer.from(bytes, 'latin1'));
     return isLast || leftBytes === 0 || response.destroyed;
   };

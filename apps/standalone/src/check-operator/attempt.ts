@@ -49,12 +49,17 @@ export async function attempt(
     for (const expected of expectations) {
       run.countFrom = run.traffic.writes.length;
       run.maxChanges = 300 + 10 * expected.records[0]!.changes.length;
-      if (step === plan.step)
-        await plan.disturb(run, expected.step, () => reach(run, expected, quietMs, () => run.faultAt !== undefined));
-      else await run.perform(expected.step);
-      await reach(run, expected, step === plan.step ? setup.settleMs : quietMs);
-      if (step === plan.step && run.faultAt === undefined)
+      const hasFault = step === plan.step;
+      if (hasFault) {
+        const hasFaultHappened = (): boolean => run.faultAt !== undefined;
+        await plan.disturb(run, expected.step, () => reach(run, expected, quietMs, hasFaultHappened));
+      } else {
+        await run.perform(expected.step);
+      }
+      await reach(run, expected, hasFault ? setup.settleMs : quietMs);
+      if (hasFault && run.faultAt === undefined) {
         throw new Undecided('the fault did not happen, because the operator did not send this request');
+      }
       step++;
     }
     step--;
@@ -70,8 +75,9 @@ export async function attempt(
       differences: error instanceof WrongState ? error.differences : [],
       output: run.output,
     };
-    if (run.faultAt === undefined)
+    if (run.faultAt === undefined) {
       return { ...details, outcome: 'undecided', message: `the run failed before the fault: ${message}` };
+    }
     return { ...details, outcome: 'finding', message, writes: writesAround(run, run.faultAt) };
   }
 }
@@ -86,13 +92,11 @@ async function reach(
   const kinds = common(records.map(({ watchedKinds }) => watchedKinds));
   const findProblem = (): WrongState | undefined => {
     const differences = state.compare(run.snapshot());
-    // The objects that the operator writes are nearer to the cause than their pods.
-    const rank = ({ object, field }: StateDifference): number =>
-      (records[0]!.changes.some(({ kind }) => object.startsWith(`${kind} `)) ? 0 : 2) + (field ? 1 : 0);
-    differences.sort((a, b) => rank(a) - rank(b));
-    const message =
-      run.state.findProblem([]) ??
-      (differences[0] ? describeDifference(differences[0]) : run.state.findProblem(step.expect));
+    differences.sort((a, b) => rank(a, records) - rank(b, records));
+    const [first] = differences;
+    // A stuck deletion or a missing owner explains more than the differences that follow from it.
+    let message = run.state.findProblem([]);
+    message ??= first ? describeDifference(first) : run.state.findProblem(step.expect);
     return message === undefined ? undefined : new WrongState(`after ${step.title}, ${message}`, differences);
   };
   const isWatching = (): boolean => kinds.isSubsetOf(run.traffic.watchedKinds);
@@ -101,6 +105,14 @@ async function reach(
   if (problem && !isOver?.()) throw problem;
 }
 
+/** The objects that the operator writes are nearer to the cause than their pods. Whole objects precede fields. */
+function rank({ object, field }: StateDifference, [record]: readonly StepRecord[]): number {
+  const isWritten = record?.changes.some(({ kind }) => object.startsWith(`${kind} `));
+  if (isWritten) return field ? 1 : 0;
+  return field ? 3 : 2;
+}
+
+/** Returns a warning for each kind of which the run has created more objects than any run without faults. */
 function extraCreations(run: Run, { records }: Expectation): string[] {
   return [...run.state.creations].flatMap(([kind, count]) => {
     const usual = Math.max(...records.map(({ creations }) => creations.get(kind) ?? 0));
@@ -113,7 +125,7 @@ function writesAround({ traffic, state }: Run, faultAt: number): string[] {
     traffic.writes.slice(Math.max(0, from), to).map(({ verb, label, revision, error }) => {
       const paths = revision === undefined ? ['no change'] : (state.changes.get(revision) ?? []);
       const result = error ?? paths.slice(0, 3).join(', ') + (paths.length > 3 ? ', ...' : '');
-      return `${verb} ${label}${result && ` (${result})`}`;
+      return result === '' ? `${verb} ${label}` : `${verb} ${label} (${result})`;
     });
   return [...lines(faultAt - 4, faultAt), '-- the fault begins --', ...lines(faultAt, faultAt + 8)];
 }

@@ -44,13 +44,11 @@ export async function checkOperator(options: CheckOperatorOptions): Promise<Chec
     const { references, parallel } = await recordReferences(setup);
     const expectations = expectationsOf(setup.steps, references);
     // The cluster's own certificates differ from the start.
-    const unstable = [
-      ...new Set(expectations.flatMap(({ state }) => state.unstable)).difference(
-        new Set(expectations[0]!.state.unstable),
-      ),
-    ];
-    for (const line of section('These values differ between the runs, and are not compared:', unstable))
+    const [atStart, ...afterSteps] = expectations.map(({ state }) => state.unstable);
+    const unstable = [...new Set(afterSteps.flat()).difference(new Set(atStart))];
+    for (const line of section('These values differ between the runs, and are not compared:', unstable)) {
       setup.onProgress?.(line);
+    }
     const plans = choosePlans(references, setup.plans ?? []).flatMap((plan) =>
       Array.from({ length: setup.repeat }, () => plan),
     );
@@ -72,18 +70,20 @@ export async function checkOperator(options: CheckOperatorOptions): Promise<Chec
 async function prepare(options: CheckOperatorOptions, stopped: AbortSignal): Promise<Setup> {
   const settings = settingsOf(options);
   checkOptions(options.cluster ?? {});
-  const unknown = options.plans?.find((name) => name !== 'none' && !planKinds.includes(name.split(':')[0]!));
-  if (unknown !== undefined)
+  const hasKnownKind = (name: string): boolean =>
+    planKinds.some((kind) => name === kind || name.startsWith(`${kind}:`));
+  const unknown = options.plans?.find((name) => name !== 'none' && !hasKnownKind(name));
+  if (unknown !== undefined) {
     throw new Error(`unknown plan "${unknown}": its name must begin with one of ${planKinds.join(', ')}`);
+  }
   const { steps, definitions } = await readScenario(options.scenario);
-  const installation = planInstallation(
-    [...(await readManifests(options.manifests ?? [], false)), ...definitions],
-    options.serviceAccount,
-  );
-  if (installation.hasWebhooks && hasFixedWebhookPort(settings) && !(await isFree(settings.webhookPort)))
+  const manifests = await readManifests(options.manifests ?? [], false);
+  const installation = planInstallation([...manifests, ...definitions], options.serviceAccount);
+  if (installation.hasWebhooks && hasFixedWebhookPort(settings) && !(await isFree(settings.webhookPort))) {
     throw new Error(
       `the webhook port ${settings.webhookPort} is not available. Stop the program that uses it, or give the operator {webhook-port}`,
     );
+  }
   const ca = await createCa('webhook-ca');
   return {
     ...settings,
@@ -108,9 +108,8 @@ async function recordReferences(setup: Setup): Promise<{ references: StepRecord[
   }
   const parallel = references.length === referenceCount ? setup.parallel : 1;
   if (parallel < setup.parallel) {
-    const [reason, placeholder] = hasFixedPort
-      ? ['The webhooks have a fixed port', '{webhook-port}']
-      : ['A second copy of the operator failed', '{port}'];
+    const reason = hasFixedPort ? 'The webhooks have a fixed port' : 'A second copy of the operator failed';
+    const placeholder = hasFixedPort ? '{webhook-port}' : '{port}';
     setup.onProgress?.(
       `${reason}, so the plans run one at a time. In an argument, ${placeholder} stands for a free port.`,
     );
@@ -119,6 +118,7 @@ async function recordReferences(setup: Setup): Promise<{ references: StepRecord[
   return { references, parallel };
 }
 
+/** Returns a result for each plan. Those that the budget has cut off are undecided. */
 async function runPlans(
   setup: Setup,
   plans: readonly Plan[],
@@ -130,6 +130,7 @@ async function runPlans(
     plan: name,
     fault: `during ${setup.steps[step]!.title}, ${description}`,
   });
+  // The workers share one iterator, so each plan goes to one of them.
   const queue = plans.entries();
   const work = async (): Promise<void> => {
     for (const [index, plan] of queue) {
@@ -142,9 +143,8 @@ async function runPlans(
         differences: result.differences.slice(0, maxDifferences),
         durationMs,
       });
-      setup.onProgress?.(
-        `[${results.size}/${plans.length}] ${result.outcome.padEnd(9)} ${plan.name} (${(durationMs / 1_000).toFixed(1)}s)`,
-      );
+      const seconds = (durationMs / 1_000).toFixed(1);
+      setup.onProgress?.(`[${results.size}/${plans.length}] ${result.outcome.padEnd(9)} ${plan.name} (${seconds}s)`);
     }
   };
   await Promise.all(Array.from({ length: setup.parallel }, () => work().catch((error: unknown) => stop.abort(error))));

@@ -35,28 +35,32 @@ export class ClusterState implements Disposable {
     this.#isIgnored = isIgnored;
     this.#watch = storage.watch('/registry/', revision + 1, {
       onBatch: ({ events }) => events.forEach((event) => this.#apply(event)),
-      onEnd: (error) => (this.failure ??= `the checker lost its watch of the store: ${error?.message}`),
+      onEnd: (error) => {
+        this.failure ??= `the checker lost its watch of the store: ${error?.message}`;
+      },
     });
   }
 
   snapshot(writtenKinds: ReadonlySet<string>): Snapshot {
+    const skippedKinds: ReadonlySet<string | undefined> = derivedKinds.difference(writtenKinds);
     return this.#compared()
-      .filter((object) => !isHistory(object) && (!derivedKinds.has(object.kind!) || writtenKinds.has(object.kind!)))
+      .filter((object) => !isHistory(object) && !skippedKinds.has(object.kind))
       .map((object) => ({
         label: this.#labelOf(object),
         fields: fieldsOf(object, this.#isIgnored, (text) => this.masks.value(text)),
       }));
   }
 
-  /** Returns the objects with the kind, namespace and name of a manifest. A manifest without a name matches all names. */
+  /**
+   * Returns the objects with the kind, namespace and name of a manifest.
+   * A manifest without a name matches all names.
+   */
   find({ object: { kind, metadata } }: Manifest): KubeObject[] {
     return [...this.#objects.values()].filter((object) => {
       const { name, namespace } = object.metadata;
-      return (
-        object.kind === kind &&
-        (metadata?.name ?? name) === name &&
-        (!namespace || namespace === (metadata?.namespace ?? 'default'))
-      );
+      const hasName = (metadata?.name ?? name) === name;
+      const isInNamespace = !namespace || namespace === (metadata?.namespace ?? 'default');
+      return object.kind === kind && hasName && isInNamespace;
     });
   }
 
@@ -65,8 +69,9 @@ export class ClusterState implements Disposable {
     const uids = new Set(this.#objects.values().map(({ metadata }) => metadata.uid));
     for (const object of this.#compared()) {
       const { deletionTimestamp, finalizers, ownerReferences } = object.metadata;
-      if (deletionTimestamp && finalizers?.length)
+      if (deletionTimestamp && finalizers?.length) {
         return `the deletion of ${this.#labelOf(object)} is stuck on the finalizer ${finalizers.join(', ')}`;
+      }
       const owner = ownerReferences?.find(({ uid, kind }) => !uids.has(uid) && !unrecordedKinds.has(kind));
       if (owner) return `${this.#labelOf(object)} has the owner ${owner.kind} ${owner.name}, which does not exist`;
     }
@@ -94,8 +99,9 @@ export class ClusterState implements Disposable {
     const old = this.#objects.get(kv.key);
     const text = type === 'put' ? Buffer.from(kv.value).toString() : '';
     this.#writtenBytes += text.length;
-    if (this.#writtenBytes > maxWrittenBytes)
+    if (this.#writtenBytes > maxWrittenBytes) {
       this.failure = `more than ${maxWrittenBytes / 2 ** 20} MiB of objects were written`;
+    }
     // The store also has records that are no objects, such as those of allocated ports.
     const object = text.startsWith('{"kind":') ? (JSON.parse(text) as KubeObject) : old;
     if (object?.kind === undefined || unrecordedKinds.has(object.kind)) return;
@@ -107,13 +113,15 @@ export class ClusterState implements Disposable {
       this.masks.learnDeletion(object);
     }
     if (this.#isIgnored(object.kind, object.metadata.name)) return;
-    if (!old && costlyKinds.has(object.kind))
+    if (!old && costlyKinds.has(object.kind)) {
       this.creations.set(object.kind, (this.creations.get(object.kind) ?? 0) + 1);
-    const paths =
-      old && type === 'put'
-        ? differingPaths(fieldsOf(old, this.#isIgnored), fieldsOf(object, this.#isIgnored))
-        : undefined;
-    if (paths?.length !== 0) this.changes.set(kv.modRevision, paths ?? []);
+    }
+    if (old && type === 'put') {
+      const paths = differingPaths(fieldsOf(old, this.#isIgnored), fieldsOf(object, this.#isIgnored));
+      if (paths.length > 0) this.changes.set(kv.modRevision, paths);
+    } else {
+      this.changes.set(kv.modRevision, []);
+    }
   }
 }
 

@@ -14,7 +14,7 @@ export type WriteFault = 'kill' | 'lost-answer' | 'timeout' | 'conflict' | 'erro
 
 /** Disturbs the first matching write after `earlier` matching changes. */
 export function disturbWrite(fault: WriteFault, matches: (write: Write) => boolean, earlier: number): Disturbance {
-  const rejection = fault === 'conflict' ? conflict() : fault === 'error' ? serverError() : undefined;
+  const rejection = rejectionFor(fault);
   return async (run, step, reachExpected) => {
     const { traffic } = run;
     let held: InjectedFault | undefined;
@@ -48,6 +48,7 @@ export function disturbWrite(fault: WriteFault, matches: (write: Write) => boole
   };
 }
 
+/** Delays or drops the watch events of a kind during a step. */
 export function disturbEvents(kind: string, how: 'late' | 'lost'): Disturbance {
   return async (run, step) => {
     using fault = run.traffic.faults.inject({ kind }, how === 'late' ? lateEvents() : lostEvents());
@@ -56,6 +57,7 @@ export function disturbEvents(kind: string, how: 'late' | 'lost'): Disturbance {
   };
 }
 
+/** Restarts the operator after a step, and answers its list of a kind with the state from before that step. */
 export function restartWithOldList(kind: string): Disturbance {
   return async (run, step, reachExpected) => {
     const resourceVersion = String(run.state.revision);
@@ -69,6 +71,7 @@ export function restartWithOldList(kind: string): Disturbance {
   };
 }
 
+/** Deletes an object after a step and creates it again, while the operator's watches see this or miss it. */
 export function recreate(manifest: Manifest, how: 'seen' | 'unseen'): Disturbance {
   return async (run, step, reachExpected) => {
     await run.perform(step);
@@ -81,8 +84,16 @@ export function recreate(manifest: Manifest, how: 'seen' | 'unseen'): Disturbanc
       if (left) throw new Undecided(`${left.kind} ${left.metadata.name} could not be deleted`);
       await run.perform({ ...emptyStep, apply: [manifest] });
     };
-    await (lost ? untilHit(run, lost, replace) : replace());
+    if (lost) await untilHit(run, lost, replace);
+    else await replace();
   };
+}
+
+/** Returns undefined for the faults that let the write happen. */
+function rejectionFor(fault: WriteFault) {
+  if (fault === 'conflict') return conflict();
+  if (fault === 'error') return serverError();
+  return undefined;
 }
 
 /** The fault counts from the start of the action, so that the operator is restarted if it exits in between. */

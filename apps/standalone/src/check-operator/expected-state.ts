@@ -20,18 +20,15 @@ export class ExpectedState {
   constructor(snapshots: readonly Snapshot[]) {
     const labels = snapshots.map((snapshot) => snapshot.map(({ label }) => label));
     this.#stableLabels = common(labels);
-    this.#randomLabels = new Set(
-      labels
-        .flat()
-        .filter((label) => !this.#stableLabels.has(label))
-        .map(withoutName),
-    );
+    const changing = labels.flat().filter((label) => !this.#stableLabels.has(label));
+    this.#randomLabels = new Set(changing.map(withoutName));
     this.#runs = snapshots.map((snapshot) => this.#group(snapshot));
   }
 
   /** The objects and fields that differ between the runs without faults. */
   get unstable(): string[] {
-    return [...new Set(this.#runs.flatMap((run) => [...run.keys()]))].flatMap((label) => {
+    const labels = new Set(this.#runs.flatMap((run) => [...run.keys()]));
+    return [...labels].flatMap((label) => {
       const [first = noGroup, ...others] = this.#groupsOf(label);
       if (others.some(({ count }) => count !== first.count)) return [label];
       return others.flatMap(({ fields }) => differingPaths(first.fields, fields)).map((path) => `${label} ${path}`);
@@ -40,12 +37,14 @@ export class ExpectedState {
 
   compare(snapshot: Snapshot): StateDifference[] {
     const found = this.#group(snapshot);
-    return [...new Set([...this.#runs[0]!.keys(), ...found.keys()])].flatMap((object): StateDifference[] => {
+    const labels = new Set([...this.#runs[0]!.keys(), ...found.keys()]);
+    return [...labels].flatMap((object): StateDifference[] => {
       const [first = noGroup, ...others] = this.#groupsOf(object);
       const actual = found.get(object) ?? noGroup;
       if (others.some(({ count }) => count !== first.count)) return [];
-      if (actual.count !== first.count)
+      if (actual.count !== first.count) {
         return [{ object, expected: String(first.count), actual: String(actual.count) }];
+      }
       // A field with a random value, such as a password, must at least exist.
       const isCertain = (path: string): boolean =>
         others.every(({ fields }) =>
@@ -83,25 +82,24 @@ export function common(lists: readonly Iterable<string>[]): Set<string> {
 
 /** A controller that has skipped a state lacks its condition, which would otherwise remain with the status False. */
 function isSkippedCondition(path: string, a: Fields, b: Fields): boolean {
-  const status = `${/^.*\.conditions\[[^\]]+\]/.exec(path)?.[0]}.status`;
-  return a.has(status) !== b.has(status) && (a.get(status) ?? b.get(status)) === '"False"';
+  const [condition] = /^.*\.conditions\[[^\]]+\]/.exec(path) ?? [];
+  if (condition === undefined) return false;
+  const status = `${condition}.status`;
+  const isInOnlyOne = a.has(status) !== b.has(status);
+  return isInOnlyOne && (a.get(status) ?? b.get(status)) === '"False"';
 }
 
+/** Joins the values of each field in sorted order, because objects with the same label have no order of their own. */
 function merge(objects: Snapshot): Fields {
-  if (objects.length === 1) return objects[0]!.fields;
-  const byPath = Map.groupBy(
-    objects.flatMap(({ fields }) => [...fields]),
-    ([path]) => path,
-  );
-  return new Map(
-    byPath.entries().map(([path, entries]) => [
-      path,
-      entries
-        .map(([, value]) => value)
-        .toSorted()
-        .join(', '),
-    ]),
-  );
+  const [first] = objects;
+  if (first && objects.length === 1) return first.fields;
+  const allFields = objects.flatMap(({ fields }) => [...fields]);
+  const merged = new Map<string, string>();
+  for (const [path, entries] of Map.groupBy(allFields, ([path]) => path)) {
+    const values = entries.map(([, value]) => value);
+    merged.set(path, values.toSorted().join(', '));
+  }
+  return merged;
 }
 
 function shown(value = 'absent'): string {

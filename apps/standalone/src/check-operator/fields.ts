@@ -25,11 +25,13 @@ const isIncidental = parseIgnoreRules([
 
 /** Parses rules of the form `KIND[/NAME][:FIELD]`. */
 export function parseIgnoreRules(rules: readonly string[]): IsIgnored {
+  // All rules become one expression, for a text with the kind, the name and the field on three lines.
   const glob = (text: string): string => text.replaceAll(/[^\w*]/g, '\\$&').replaceAll('*', '[^\\n]*');
   const patterns = rules.map((rule) => {
     const [, kind, name = '*', field] = /^([A-Z*][\w*]*)(?:\/([^:/]+))?(?::\.?(.+))?$/.exec(rule) ?? [];
-    if (kind === undefined)
+    if (kind === undefined) {
       throw new Error(`cannot ignore "${rule}": write KIND[/NAME][:FIELD], as in Backup:status.attempts`);
+    }
     return `${glob(kind)}\n${glob(name)}\n${glob(field ?? '*')}`;
   });
   const pattern = new RegExp(`^(?:${patterns.join('|')})$`);
@@ -43,10 +45,11 @@ export function fieldsOf(object: KubeObject, isIgnored: IsIgnored, mask = (text:
   const textOf = (value: unknown): string => mask(JSON.stringify(value));
   const visit = (value: unknown, path: string): void => {
     if (value === null || isIncidental(kind, '', path) || isIgnored(kind, metadata.name, path)) return;
-    if (path === 'status.observedGeneration')
+    if (path === 'status.observedGeneration') {
       fields.set(path, value === metadata.generation ? '<current>' : '<earlier>');
-    else if (typeof value !== 'object' || /\.(args|command)$/.test(path)) fields.set(path, textOf(value));
-    else if (Array.isArray(value)) {
+    } else if (typeof value !== 'object' || /\.(args|command)$/.test(path)) {
+      fields.set(path, textOf(value));
+    } else if (Array.isArray(value)) {
       const items = (value as Record<string, unknown>[]).toSorted((a, b) => textOf(a).localeCompare(textOf(b)));
       const names = items
         .map((item) => item?.['name'] ?? item?.['type'])
@@ -54,7 +57,9 @@ export function fieldsOf(object: KubeObject, isIgnored: IsIgnored, mask = (text:
         .map(mask);
       const hasNames = new Set(names).size === items.length;
       for (const [index, item] of items.entries()) visit(item, `${path}[${hasNames ? names[index] : index}]`);
-    } else for (const [key, field] of Object.entries(value)) visit(field, path === '' ? key : `${path}.${mask(key)}`);
+    } else {
+      for (const [key, field] of Object.entries(value)) visit(field, path === '' ? key : `${path}.${mask(key)}`);
+    }
   };
   visit(object, '');
   return fields;

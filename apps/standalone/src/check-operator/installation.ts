@@ -25,10 +25,10 @@ export function planInstallation(all: readonly Manifest[], serviceAccount: strin
     return workloadKinds.has(kind) || (addOnGroups.has(group) && !definedGroups.has(group));
   };
   const leftOut = objects.filter(isLeftOut).map(({ kind, metadata }) => `${kind} ${metadata?.name}`);
-  const namespaces = [...new Set(objects.map(({ metadata }) => metadata?.namespace).filter(Boolean))];
+  const namespaces = new Set(objects.flatMap(({ metadata }) => metadata?.namespace || []));
   const { user, bindings = [], note } = chooseIdentity(objects, serviceAccount ?? findAccount(objects));
   const added = [
-    ...namespaces.map((name) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: name! } })),
+    ...Array.from(namespaces, (name) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } })),
     ...bindings,
   ];
   return {
@@ -42,30 +42,35 @@ export function planInstallation(all: readonly Manifest[], serviceAccount: strin
   };
 }
 
+/** Returns the account of the operator's pods, or else the only account in the manifests, as `namespace/name`. */
 function findAccount(objects: readonly ManifestObject[]): string | undefined {
-  const named = (nameOf: (object: ManifestObject) => string | false | undefined): string[] =>
-    objects.filter(nameOf).map((object) => `${object.metadata?.namespace ?? 'default'}/${nameOf(object)}`);
-  const ofPods = named(
-    (object) =>
-      workloadKinds.has(object.kind) &&
-      ((object as Partial<Deployment>).spec?.template?.spec?.serviceAccountName ?? 'default'),
-  );
-  const accounts = [
-    ...new Set(ofPods.length > 0 ? ofPods : named(({ kind, metadata }) => kind === 'ServiceAccount' && metadata?.name)),
-  ];
+  const ofPods = new Set<string>();
+  const defined = new Set<string>();
+  for (const object of objects) {
+    const namespace = object.metadata?.namespace ?? 'default';
+    if (workloadKinds.has(object.kind)) {
+      const name = (object as Partial<Deployment>).spec?.template?.spec?.serviceAccountName ?? 'default';
+      if (name) ofPods.add(`${namespace}/${name}`);
+    } else if (object.kind === 'ServiceAccount' && object.metadata?.name) {
+      defined.add(`${namespace}/${object.metadata.name}`);
+    }
+  }
+  const accounts = Array.from(ofPods.size > 0 ? ofPods : defined);
   if (accounts.length <= 1) return accounts[0];
   throw new Error(
     `the manifests have several service accounts. Choose one with --service-account: ${accounts.join(', ')}`,
   );
 }
 
+/** Without a service account, the operator gets all roles of its manifests. Without roles, it is an administrator. */
 function chooseIdentity(
   objects: readonly ManifestObject[],
   account: string | undefined,
 ): { user: KubeconfigUser; bindings?: ManifestObject[]; note: string } {
   if (account !== undefined) {
-    if (!/^[^/:]+\/[^/:]+$/.test(account))
+    if (!/^[^/:]+\/[^/:]+$/.test(account)) {
       throw new Error(`the service account must be NAMESPACE/NAME, not "${account}"`);
+    }
     return {
       user: { user: `system:serviceaccount:${account.replace('/', ':')}` },
       note: `The operator runs as the service account ${account}.`,
@@ -81,8 +86,9 @@ function chooseIdentity(
       roleRef: { apiGroup: rbacGroup, kind, name: metadata?.name },
       subjects: [{ apiGroup: rbacGroup, kind: 'User', name: user }],
     }));
-  if (bindings.length > 0)
+  if (bindings.length > 0) {
     return { user: { user }, bindings, note: 'The operator runs with all roles of its manifests.' };
+  }
   return {
     user: { user, groups: ['system:masters'] },
     note: 'The operator runs as an administrator. Pass its roles and CustomResourceDefinitions with -f.',

@@ -6,10 +6,14 @@ import type { Setup } from './run.ts';
 
 const maxAttempts = 4;
 
-/** Decides plans. A finding needs two failed runs, and a difference that an equally long run without the fault lacks. */
+/**
+ * Decides plans.
+ * A finding needs two failed runs, and a difference that an equally long run without the fault lacks.
+ */
 export class Judge {
   readonly #setup: Setup;
   readonly #expectations: readonly Expectation[];
+  /** The runs without a fault, by step. A plan that adds actions has its own run, under its name. */
   readonly #controls = new Map<string | number, Promise<Attempt>>();
 
   constructor(setup: Setup, expectations: readonly Expectation[]) {
@@ -22,7 +26,9 @@ export class Judge {
     const expectations = plan.control ? this.#expectations.slice(0, plan.step + 1) : this.#expectations;
     let failed: Attempt | undefined;
     for (let count = 1; ; count++) {
-      const result = await attempt(this.#setup, expectations, plan, failed && this.#setup.settleMs);
+      // After a failure, the steps get more time to settle.
+      const quietMs = failed ? this.#setup.settleMs : undefined;
+      const result = await attempt(this.#setup, expectations, plan, quietMs);
       if (result.outcome === 'passed' && !failed) return plan.control ? { ...result, warnings: [] } : result;
       if (result.outcome === 'finding') {
         if (failed) return this.#compareWithControl(plan, result);
@@ -35,10 +41,12 @@ export class Judge {
   async #compareWithControl(plan: Plan, failed: Attempt): Promise<Attempt> {
     if (failed.differences.length === 0) return failed;
     const key = plan.control ? plan.name : failed.step;
-    if (!this.#controls.has(key)) this.#controls.set(key, this.#runControl(plan, failed.step));
-    const control = await this.#controls.get(key)!;
-    if (control.outcome !== 'passed' && control.differences.length === 0)
+    const controlRun = this.#controls.get(key) ?? this.#runControl(plan, failed.step);
+    this.#controls.set(key, controlRun);
+    const control = await controlRun;
+    if (control.outcome !== 'passed' && control.differences.length === 0) {
       return undecided(failed, 'a further run without the fault did not finish');
+    }
     const isInControl = ({ object, field, actual }: StateDifference): boolean =>
       control.differences.some(
         (other) => other.object === object && other.field === field && (!plan.control || other.actual === actual),
@@ -50,7 +58,8 @@ export class Judge {
 
   #runControl({ control }: Plan, step: number): Promise<Attempt> {
     const disturb: Disturbance = async (run, ownStep, reachExpected) => {
-      await (control ? control(run, ownStep, reachExpected) : run.perform(ownStep));
+      if (control) await control(run, ownStep, reachExpected);
+      else await run.perform(ownStep);
       run.faultAt = 0;
       await run.wait((idleMs) => idleMs >= this.#setup.patienceMs);
     };

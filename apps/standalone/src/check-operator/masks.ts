@@ -14,8 +14,9 @@ export class Masks {
     const { name, generateName, uid, labels } = object.metadata;
     const { spec, status } = object as { spec?: { clusterIP?: string }; status?: { podIP?: string } };
     // The pods of a StatefulSet have a generateName, but their names end with an ordinal.
-    if (generateName && name.length >= Math.min(63, generateName.length + suffixLength))
+    if (generateName && name.length >= Math.min(63, generateName.length + suffixLength)) {
       this.#randomWords.add(name.slice(-suffixLength));
+    }
     const hashes = [labels?.['pod-template-hash'], labels?.['controller.kubernetes.io/hash']];
     for (const word of [...hashes, uid?.slice(0, 8), spec?.clusterIP, status?.podIP]) this.#randomWords.add(word);
   }

@@ -57,20 +57,17 @@ export class OperatorProcess {
     }
     const child = this.#child;
     if (child.pid !== undefined) guard.stdin.write(`${child.pid}\n`);
-    for (const stream of [child.stdout, child.stderr])
-      stream
-        ?.setEncoding('utf8')
-        .on('data', (text: string) => (this.#output = (this.#output + text).slice(-maxOutputLength)));
+    const keepOutput = (text: string): void => {
+      this.#output = (this.#output + text).slice(-maxOutputLength);
+    };
+    for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', keepOutput);
     child.once('exit', (code, signal) => {
       if (!child.killed) this.exit = signal === null ? `with code ${code}` : `with ${signal}`;
       guard.stdin.end();
     });
     this.started = once(child, 'spawn').catch((error: NodeJS.ErrnoException) => {
       guard.stdin.end();
-      const reason = { ENOENT: 'was not found', EACCES: 'is not executable' }[error.code ?? ''];
-      throw new CheckInputError(
-        `the command "${launch.command[0]}" ${reason ?? `cannot be started: ${error.message}`}`,
-      );
+      throw new CheckInputError(`the command "${launch.command[0]}" ${describeStartFailure(error)}`);
     });
   }
 
@@ -97,6 +94,12 @@ export class OperatorProcess {
     this.#child.stdout?.destroy();
     this.#child.stderr?.destroy();
   }
+}
+
+function describeStartFailure({ code, message }: NodeJS.ErrnoException): string {
+  if (code === 'ENOENT') return 'was not found';
+  if (code === 'EACCES') return 'is not executable';
+  return `cannot be started: ${message}`;
 }
 
 function spawnIn(folder: string, launch: Launch): ChildProcess {
@@ -128,9 +131,12 @@ function isWorking(pid: string): boolean {
   const read = (thread: string, file: string): string =>
     ifPresent(() => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1')) ?? '';
   const threads = ifPresent(() => readdirSync(`/proc/${pid}/task`)) ?? [];
-  return threads.some(
-    (thread) => /\) [RDT] [^)]*$/.test(read(thread, 'stat')) || read(thread, 'children').match(/\d+/g)?.some(isWorking),
-  );
+  return threads.some((thread) => {
+    // The state follows the name in parentheses: R is running, D waits for a disk, and T is stopped.
+    if (/\) [RDT] [^)]*$/.test(read(thread, 'stat'))) return true;
+    const children = read(thread, 'children').match(/\d+/g) ?? [];
+    return children.some(isWorking);
+  });
 }
 
 /** A thread can end at any moment, and its files in /proc with it. */

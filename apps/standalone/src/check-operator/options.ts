@@ -57,13 +57,15 @@ export interface Settings extends CheckOperatorOptions {
 /** Validates the options, and adds their defaults. */
 export function settingsOf(options: CheckOperatorOptions): Settings {
   if (process.platform === 'win32') throw new Error('the check needs process groups. On Windows, run it in WSL');
-  if (!Array.isArray(options.command) || !options.command[0])
+  if (!Array.isArray(options.command) || !options.command[0]) {
     throw new Error('command must be an array with a program and its arguments');
+  }
   const reserved = Object.keys(options.env ?? {}).find((name) =>
     /^(KUBECONFIG|HOME|TMPDIR|KUBERNETES_SERVICE.*)$/.test(name),
   );
-  if (reserved)
+  if (reserved) {
     throw new Error(`${reserved} cannot be set, because the operator must find only the test's cluster and files`);
+  }
   const settleMs = time('settle', options.settle ?? '1s');
   const patienceMs = Math.max(settleMs, time('patience', options.patience ?? '10s'));
   return {

@@ -46,80 +46,87 @@ export function choosePlans(references: readonly (readonly StepRecord[])[], want
   const labels = common(
     references.map((records) => records.flatMap(({ changes }) => changes.map(({ label }) => label))),
   );
+  // A name that only some runs have written is random, and cannot identify a write.
   const identify = ({ verb, label }: Write): string => `${verb} ${labels.has(label) ? label : withoutName(label)}`;
   const ofRuns = references.map((records) =>
     records.flatMap((record, step) => [...writePlans(record, step, identify), ...watchPlans(record, step)]),
   );
   const certain = common(ofRuns.map((plans) => plans.map(({ name }) => name)));
-  const all = [...new Map(ofRuns.flat().map((plan) => [plan.name, plan])).values()];
+  const byName = new Map(ofRuns.flat().map((plan) => [plan.name, plan]));
+  const all = [...byName.values()];
+  // A plan that only some runs allow must be asked for by its full name.
   const selects = (start: string, { name }: Plan): boolean =>
     name === start || (certain.has(name) && name.startsWith(`${start}:`));
   const unknown = wanted.find((start) => start !== 'none' && !all.some((plan) => selects(start, plan)));
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new CheckInputError(
       `no plan matches "${unknown}", because the operator sent no such request in the runs without faults`,
     );
-  const chosen = all.filter((plan) => (wanted.length > 0 ? wanted : planKinds).some((start) => selects(start, plan)));
-  const byKind = planKinds.map((kind) => chosen.filter(({ name }) => name.startsWith(`${kind}:`)));
-  return chosen.flatMap((_plan, index) => byKind.flatMap((plans) => plans[index] ?? []));
+  }
+  const starts = wanted.length > 0 ? wanted : planKinds;
+  return alternateKinds(all.filter((plan) => starts.some((start) => selects(start, plan))));
 }
 
+/** Returns the first plan of each kind, then the second of each kind, and so on. */
+function alternateKinds(plans: readonly Plan[]): Plan[] {
+  const byKind = planKinds.map((kind) => plans.filter(({ name }) => name.startsWith(`${kind}:`)));
+  const ordered: Plan[] = [];
+  for (let round = 0; round < plans.length; round++) ordered.push(...byKind.flatMap((ofKind) => ofKind[round] ?? []));
+  return ordered;
+}
+
+/** Returns a plan for each fault of each write in a step. */
 function writePlans({ changes }: StepRecord, step: number, identify: (write: Write) => string): Plan[] {
-  return [...Map.groupBy(changes, identify)].flatMap(([identity, writes]) =>
-    writes.flatMap(({ canConflict }, earlier) =>
-      (Object.keys(writeFaults) as WriteFault[])
-        .filter((fault) => fault !== 'conflict' || canConflict)
-        .map((fault) => ({
+  const plans: Plan[] = [];
+  for (const [identity, writes] of Map.groupBy(changes, identify)) {
+    for (const [earlier, { canConflict }] of writes.entries()) {
+      const title = earlier > 0 ? `"${identity}" number ${earlier + 1}` : `"${identity}"`;
+      for (const fault of Object.keys(writeFaults) as WriteFault[]) {
+        if (fault === 'conflict' && !canConflict) continue;
+        plans.push({
           name: nameOf(fault, step, `${identity} ${earlier + 1}`),
           step,
-          description: writeFaults[fault](`"${identity}"${earlier > 0 ? ` number ${earlier + 1}` : ''}`),
+          description: writeFaults[fault](title),
           disturb: disturbWrite(fault, (write) => identify(write) === identity, earlier),
-        })),
-    ),
-  );
+        });
+      }
+    }
+  }
+  return plans;
 }
 
+/** Returns the plans that let the operator's cache fall behind in a step. */
 function watchPlans(record: StepRecord, step: number): Plan[] {
   if (step === 0) return [];
-  const plan = (kind: string, target: string, disturb: Disturbance, description: string): Plan => ({
-    name: nameOf(kind, step, target),
-    step,
-    description,
-    disturb,
-  });
   const kinds = [...record.kindsWithEvents];
-  return [
-    ...kinds.map((kind) =>
-      plan('late-events', kind, disturbEvents(kind, 'late'), `the watch events of the kind ${kind} were late`),
-    ),
-    ...kinds.map((kind) =>
-      plan(
-        'lost-events',
-        kind,
-        disturbEvents(kind, 'lost'),
-        `the watch of the kind ${kind} missed its events, and ended with 410 Gone`,
-      ),
-    ),
-    ...kinds
-      .filter((kind) => record.kindsOfAnyAge.has(kind))
-      .map((kind) =>
-        plan(
-          'old-list',
-          kind,
-          restartWithOldList(kind),
-          `the operator was restarted at the end, and its list of the kind ${kind} was from before the step`,
-        ),
-      ),
-    ...[...record.replaceable].map(([label, manifest]) => ({
-      ...plan(
-        'recreate',
-        label,
-        recreate(manifest, 'unseen'),
-        `${label} was deleted and created again while the operator's watches were interrupted`,
-      ),
-      control: recreate(manifest, 'seen'),
-    })),
-  ];
+  const late = kinds.map((kind) => ({
+    name: nameOf('late-events', step, kind),
+    step,
+    description: `the watch events of the kind ${kind} were late`,
+    disturb: disturbEvents(kind, 'late'),
+  }));
+  const lost = kinds.map((kind) => ({
+    name: nameOf('lost-events', step, kind),
+    step,
+    description: `the watch of the kind ${kind} missed its events, and ended with 410 Gone`,
+    disturb: disturbEvents(kind, 'lost'),
+  }));
+  const oldLists = kinds
+    .filter((kind) => record.kindsOfAnyAge.has(kind))
+    .map((kind) => ({
+      name: nameOf('old-list', step, kind),
+      step,
+      description: `the operator was restarted at the end, and its list of the kind ${kind} was from before the step`,
+      disturb: restartWithOldList(kind),
+    }));
+  const recreated = [...record.replaceable].map(([label, manifest]) => ({
+    name: nameOf('recreate', step, label),
+    step,
+    description: `${label} was deleted and created again while the operator's watches were interrupted`,
+    disturb: recreate(manifest, 'unseen'),
+    control: recreate(manifest, 'seen'),
+  }));
+  return [...late, ...lost, ...oldLists, ...recreated];
 }
 
 function nameOf(kind: string, step: number, target: string): string {

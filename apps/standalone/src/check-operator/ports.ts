@@ -35,7 +35,8 @@ export function isListening(port: number): Promise<boolean> {
 /** The kernel gives no port of this range to other sockets, so the port stays free while the operator restarts. */
 async function freePort(): Promise<number> {
   for (let attempt = 0; attempt < 100; attempt++) {
-    const port = firstPort + (nextPort++ % portCount);
+    const port = firstPort + (nextPort % portCount);
+    nextPort++;
     if (await isFree(port)) return port;
   }
   throw new Error(`found no free port from ${firstPort} to ${firstPort + portCount - 1}`);

@@ -47,12 +47,11 @@ async function recordStep(run: Run, step: Step): Promise<StepRecord> {
   const added = step.apply.filter((manifest) => manifest.object.metadata?.name && state.find(manifest).length === 0);
   await run.perform(step);
   const problem = await run.settle(setup.settleMs, () => {
-    const isUnused =
-      step === setup.steps.at(-1) && !run.missingPermissions && !traffic.writes.some(({ revision }) => revision);
-    return (
-      state.findProblem(step.expect) ??
-      (isUnused ? 'the operator has changed no object, so there is nothing to check' : undefined)
-    );
+    const found = state.findProblem(step.expect);
+    if (found !== undefined) return found;
+    const hasChangedNothing = !traffic.writes.some(({ revision }) => revision);
+    const isUnused = step === setup.steps.at(-1) && !run.missingPermissions && hasChangedNothing;
+    return isUnused ? 'the operator has changed no object, so there is nothing to check' : undefined;
   });
   if (problem !== undefined) throw new RunFailure(problem);
   const replaceable = added.flatMap((manifest) =>

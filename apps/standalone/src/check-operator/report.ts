@@ -44,71 +44,64 @@ export function createReport(results: readonly PlanResult[], unstable: readonly 
   const alike = Map.groupBy([...finding, ...undecided], ({ message, differences }) =>
     [message, ...differences.flatMap(({ field }) => field ?? [])].join(),
   );
+  const warnings = passed.flatMap(({ plan, warnings }) => warnings.map((text) => `${plan}: ${text}`));
+  const totals = `Plans: ${passed.length} passed, ${finding.length} with a finding, ${undecided.length} undecided.`;
   const paragraphs = [
-    ...alike.values().map(([first, ...others]) => [
-      ...describeResult(first!),
-      ...section(
-        '  Plans with the same result:',
-        others.filter(({ durationMs }) => durationMs > 0).map(({ plan }) => plan),
-      ),
-    ]),
-    section(
-      'Warning: these plans reached the right state, but with additional objects on the way:',
-      passed.flatMap(({ plan, warnings }) => warnings.map((text) => `${plan}: ${text}`)),
-    ),
-    [
-      results.length === 0
-        ? 'The scenario works without faults.'
-        : `Plans: ${passed.length} passed, ${finding.length} with a finding, ${undecided.length} undecided.`,
-    ],
+    ...alike.values().map(describeAlike),
+    section('Warning: these plans reached the right state, but with additional objects on the way:', warnings),
+    [results.length === 0 ? 'The scenario works without faults.' : totals],
   ];
   const text = paragraphs
     .filter((lines) => lines.length > 0)
     .map((lines) => `${lines.join('\n')}\n`)
     .join('\n');
-  return { outcome: (finding[0] ?? undecided[0])?.outcome ?? 'passed', results, unstable, text };
+  const worst = finding[0] ?? undecided[0];
+  return { outcome: worst?.outcome ?? 'passed', results, unstable, text };
 }
 
 export function describeDifference({ object, field, expected, actual }: StateDifference): string {
   if (field !== undefined) return `${field} of ${object} is ${actual} instead of ${expected}`;
   if (actual === '0') return `${object} is missing`;
+  if (expected === '0') return `${object} exists, but should not`;
   const times = (count: string): string => (count === '1' ? 'once' : `${count} times`);
-  return expected === '0'
-    ? `${object} exists, but should not`
-    : `${object} exists ${times(actual)} instead of ${times(expected)}`;
+  return `${object} exists ${times(actual)} instead of ${times(expected)}`;
 }
 
 /** Returns a title with indented lines, or nothing if there are no lines. */
 export function section(title: string, lines: readonly string[]): string[] {
-  const rest = lines.length > maxSectionLines ? [`and ${lines.length - maxSectionLines} more`] : [];
-  return lines.length === 0
-    ? []
-    : [title, ...[...lines.slice(0, maxSectionLines), ...rest].map((line) => `    ${line}`)];
+  if (lines.length === 0) return [];
+  const shown = lines.slice(0, maxSectionLines);
+  if (lines.length > maxSectionLines) shown.push(`and ${lines.length - maxSectionLines} more`);
+  return [title, ...shown.map((line) => `    ${line}`)];
 }
 
 /** Formats a report as JUnit XML, in which an undecided plan is a skipped test. */
 export function formatJunit({ results }: CheckReport): string {
   const count = (outcome: string): number => results.filter((result) => result.outcome === outcome).length;
   const cases = results.map((result) => {
-    const tag = { passed: '', finding: 'failure', undecided: 'skipped' }[result.outcome];
-    const body =
-      tag && `<${tag} message="${escapeXml(result.message)}">${escapeXml(describeResult(result).join('\n'))}</${tag}>`;
-    return `  <testcase classname="check-operator" name="${escapeXml(result.plan)}" time="${result.durationMs / 1_000}">${body}</testcase>\n`;
+    const attributes = `classname="check-operator" name="${escapeXml(result.plan)}" time="${result.durationMs / 1_000}"`;
+    return `  <testcase ${attributes}>${junitBody(result)}</testcase>\n`;
   });
   const totals = `tests="${results.length}" failures="${count('finding')}" skipped="${count('undecided')}"`;
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuite name="check-operator" ${totals}>\n${cases.join('')}</testsuite>\n`;
 }
 
-function describeResult({
-  plan,
-  fault,
-  outcome,
-  message,
-  differences,
-  writes,
-  output,
-  durationMs,
-}: PlanResult): string[] {
+function junitBody(result: PlanResult): string {
+  if (result.outcome === 'passed') return '';
+  const tag = result.outcome === 'finding' ? 'failure' : 'skipped';
+  const details = describeResult(result).join('\n');
+  return `<${tag} message="${escapeXml(result.message)}">${escapeXml(details)}</${tag}>`;
+}
+
+/** Describes the first of several equal results, and only names the plans of the others. */
+function describeAlike([first, ...others]: readonly PlanResult[]): string[] {
+  if (first === undefined) return [];
+  const finished = others.filter(({ durationMs }) => durationMs > 0).map(({ plan }) => plan);
+  return [...describeResult(first), ...section('  Plans with the same result:', finished)];
+}
+
+function describeResult(result: PlanResult): string[] {
+  const { plan, fault, outcome, message, differences, writes, output, durationMs } = result;
   if (outcome === 'undecided' && durationMs === 0) return [`Undecided: ${message}.`];
   return [
     `${outcome === 'finding' ? 'Finding' : 'Undecided'}: ${message}.`,

@@ -117,24 +117,22 @@ export class Run implements AsyncDisposable {
     this.#killed ??= this.#process?.kill();
   }
 
+  /** Deletes and applies the objects of a step, and keeps the operator running meanwhile. */
   async perform(step: Step): Promise<void> {
     const { timeoutMs, signal } = this.setup;
     const ended = new AbortController();
-    let outcome: Error | 'done' | undefined;
-    const performed = performStep(
-      this.#parts.client,
-      step,
-      timeoutMs / 2,
-      AbortSignal.any([signal, ended.signal]),
-    ).then(
-      () => (outcome = 'done'),
-      (error: Error) => (outcome = error),
-    );
-    await this.wait(() => outcome !== undefined).finally(() => ended.abort());
+    let isDone = false;
+    const performed = performStep(this.#parts.client, step, timeoutMs / 2, AbortSignal.any([signal, ended.signal]))
+      .catch((error: unknown) => error)
+      .finally(() => {
+        isDone = true;
+      });
+    await this.wait(() => isDone).finally(() => ended.abort());
     const error = await performed;
     // A failed call of a webhook can be the result of a slow machine.
-    if (error instanceof Error)
+    if (error instanceof Error) {
       throw this.faultAt === undefined ? new RunFailure(error.message) : new Undecided(error.message);
+    }
   }
 
   /** Waits until the state has no problem after `quietMs` of idle time. @returns the problem that has stayed */
@@ -159,25 +157,28 @@ export class Run implements AsyncDisposable {
     const { timeoutMs, patienceMs, signal } = this.setup;
     let idleMs = 0;
     let lastProgress = '';
-    for (const deadline = performance.now() + timeoutMs; performance.now() < deadline; ) {
-      await this.#keepRunning();
+    const deadline = performance.now() + timeoutMs;
+    while (performance.now() < deadline) {
+      const operator = await this.#keepRunning();
       const before = performance.now();
       await sleep(tickMs, undefined, { signal });
       const isOnTime = performance.now() - before < 2 * tickMs;
       const obstacle = await this.#findStartObstacle();
-      if (this.#killed || this.#process!.exit) continue;
+      if (this.#killed || operator.exit) continue;
       const progress = `${this.state.changes.size} ${this.traffic.requests.size} ${obstacle}`;
       if (progress !== lastProgress) idleMs = 0;
-      else if (isOnTime && this.traffic.pending.size === 0 && !this.#process!.isWorking) idleMs += tickMs;
+      else if (isOnTime && this.traffic.pending.size === 0 && !operator.isWorking) idleMs += tickMs;
       lastProgress = progress;
       if (this.state.failure) throw new Undecided(this.state.failure);
       if (this.changes.length > this.maxChanges) throw this.#endlessWrites();
-      if (this.traffic.writes.length >= maxRecorded)
+      if (this.traffic.writes.length >= maxRecorded) {
         throw new Undecided(`the operator sent ${maxRecorded} writes, and the checker records no more`);
+      }
       if (obstacle === undefined && isDone(idleMs)) return;
       if (obstacle !== undefined && idleMs >= patienceMs) throw new RunFailure(obstacle);
     }
-    const rewrites = this.changes.filter(({ label }, _index, all) => label === all.at(-1)!.label);
+    const lastLabel = this.changes.at(-1)?.label;
+    const rewrites = this.changes.filter(({ label }) => label === lastLabel);
     if (this.faultAt === undefined && rewrites.length >= maxSlowRewrites) throw this.#endlessWrites();
     throw new Undecided(`the operator or the machine was still busy after ${formatDuration(timeoutMs)}`);
   }
@@ -190,23 +191,28 @@ export class Run implements AsyncDisposable {
   async #findStartObstacle(): Promise<string | undefined> {
     if (this.#isReady) return undefined;
     const { webhookPort } = this.#parts.launch;
-    if (this.traffic.requests.size === 0)
+    if (this.traffic.requests.size === 0) {
       return 'the operator did not connect to the cluster. It must read the variable KUBECONFIG, or get {kubeconfig} in an argument';
-    if (this.setup.installation.hasWebhooks && !(await isListening(webhookPort)))
+    }
+    if (this.setup.installation.hasWebhooks && !(await isListening(webhookPort))) {
       return `the manifests have webhooks, but the operator does not listen on 127.0.0.1:${webhookPort}. Name its port with --webhook-port`;
+    }
     this.#isReady = true;
     return undefined;
   }
 
-  async #keepRunning(): Promise<void> {
+  /** Returns the operator's process, and first starts a new one if the last has exited or was killed. */
+  async #keepRunning(): Promise<OperatorProcess> {
     const old = this.#process;
-    if (old !== undefined && old.exit === undefined && this.#killed === undefined) return;
+    if (old !== undefined && old.exit === undefined && this.#killed === undefined) return old;
     await (this.#killed ?? old?.kill());
     if (old?.exit !== undefined) {
       if (this.faultAt === undefined) throw new RunFailure(`the operator exited ${old.exit}`);
       if (old.hasPortConflict) throw new Undecided('a port of the operator was in use. Try --parallel=1');
-      if (++this.exits === maxExits)
+      this.exits++;
+      if (this.exits === maxExits) {
         throw new RunFailure(`the operator exited ${maxExits} times, the last time ${old.exit}`);
+      }
     }
     // The new process would otherwise wait until the Lease of the old leader has expired.
     for (const { name, namespace } of this.traffic.leases.values()) {
@@ -222,6 +228,7 @@ export class Run implements AsyncDisposable {
     this.#killed = undefined;
     this.#process = new OperatorProcess(this.#parts.launch);
     await this.#process.started;
+    return this.#process;
   }
 
   #endlessWrites(): RunFailure {

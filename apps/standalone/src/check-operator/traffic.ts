@@ -71,7 +71,8 @@ export class Traffic implements FaultInjector {
     const write = { verb, kind, label: this.#masks.name(label), canConflict };
     // The write is recorded even if the hook throws.
     this.pending.set(request, { write });
-    this.pending.get(request)!.after = this.onWrite?.(write, request);
+    const after = this.onWrite?.(write, request);
+    this.pending.set(request, { write, after });
   }
 
   wrote(request: FaultRequest, { revision }: { readonly revision: number }): void {
@@ -130,5 +131,9 @@ function describeDenial({ info, kind }: FaultRequest, message: string): string |
   if (message.includes('attempting to grant RBAC')) return `${verb} a ${kind} with permissions that it does not have`;
   if (!message.includes(` cannot ${verb} `)) return undefined;
   if (!info.isResource) return `${verb} ${info.path}`;
-  return `${verb} ${resource}${group && `.${group}`}${subresource && `/${subresource}`}${namespace && ` in the namespace ${namespace}`}`;
+  let description = `${verb} ${resource}`;
+  if (group) description += `.${group}`;
+  if (subresource) description += `/${subresource}`;
+  if (namespace) description += ` in the namespace ${namespace}`;
+  return description;
 }

@@ -30,8 +30,9 @@ export function createAccess(config: ClientConfig, credentials: ClusterCredentia
   };
   const writeKubeconfig = async (target?: string | (KubeconfigUser & { readonly path?: string | undefined })) => {
     requireSockets();
-    const [path, text] =
-      typeof target === 'object' ? [target.path, await kubeconfigFor(target)] : [target, kubeconfigText];
+    const isForOtherUser = typeof target === 'object';
+    const path = isForOtherUser ? target.path : target;
+    const text = isForOtherUser ? await kubeconfigFor(target) : kubeconfigText;
     const file = path ?? join(await temporaryFolder(resources), 'kubeconfig');
     await writeFile(file, text, { mode: 0o600 });
     return file;

@@ -1,6 +1,9 @@
 import type { Logger } from '@wherry/daemon';
 
-/** Stops and starts parts of the control plane. A part that starts again has forgotten everything, like a new process. */
+/**
+ * Stops and starts parts of the control plane.
+ * A part that starts again has forgotten everything, like a new process.
+ */
 export interface Components {
   stop(name: 'scheduler' | 'controllers'): Promise<void>;
   start(name: 'scheduler' | 'controllers'): Promise<void>;
@@ -39,7 +42,10 @@ export class RunningComponents implements Components, AsyncDisposable {
     const { prepare, stop, ended } = this.#find(name);
     if (!stop.signal.aborted) return;
     const prepared = ended.then(prepare);
-    this.run(name, async (signal) => (await prepared)(signal));
+    this.run(name, async (signal) => {
+      const work = await prepared;
+      await work(signal);
+    });
     await prepared;
   }
 
@@ -59,7 +65,8 @@ export class RunningComponents implements Components, AsyncDisposable {
 
   #find(name: string) {
     const prepare = this.#restartable.get(name);
-    if (prepare === undefined) throw new Error(`this cluster has no component ${JSON.stringify(name)}`);
-    return { prepare, ...this.#running.get(name)! };
+    const running = this.#running.get(name);
+    if (!prepare || !running) throw new Error(`this cluster has no component ${JSON.stringify(name)}`);
+    return { prepare, ...running };
   }
 }

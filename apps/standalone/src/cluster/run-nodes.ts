@@ -28,7 +28,8 @@ export const volumesFolder = 'volumes';
 export async function openPrograms(options: ClusterOptions, context: NodesContext): Promise<Programs | undefined> {
   const { programs, store = 'memory' } = options;
   if (!programs) return undefined;
-  return (await import('../programs/programs.ts')).Programs.open({
+  const { Programs } = await import('../programs/programs.ts');
+  return Programs.open({
     ...context,
     serviceRanges: serviceRangesOf(options),
     images: programs === true ? [] : (programs.images ?? []),

@@ -86,7 +86,10 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
 /** The parts that envtest and the playground provide. */
 interface ClusterParts {
   readonly credentials?: ClusterCredentials;
-  /** An open store, which the caller closes. With it, the default service account exists only if its controller runs. */
+  /**
+   * An open store, which the caller closes.
+   * With it, the default service account exists only if its controller runs.
+   */
   readonly storage?: Storage;
   /** The store to open, in place of the one in the data folder. */
   readonly storeOptions?: OpenStoreOptions;
@@ -96,65 +99,56 @@ interface ClusterParts {
 export async function startClusterWith(options: ClusterOptions, parts: ClusterParts = {}): Promise<Cluster> {
   await using resources = new AsyncDisposableStack();
   const log = options.log ?? silentLogger();
-  const { store = 'memory' } = options;
   const { clock = new SimulatedClock() } = parts;
-  const [credentials, storage] = await Promise.all([
-    parts.credentials ?? (store === 'memory' ? createCredentials() : loadCredentials(join(store.path, 'pki'))),
-    parts.storage ?? openStorage(store, clock, parts.storeOptions),
-  ]);
+  const { credentials, storage } = await openState(options, parts, clock);
   if (parts.storage === undefined) resources.use(storage);
+
   const { tokens, tokenFile } = createComponentTokens();
   const faults: ClusterFaults = new ClusterFaults((kind) => server.serves(kind));
   const network = options.sockets === false ? new MemoryNetwork() : undefined;
   const nodeServer = options.realistic ? resources.use(new NodeServer(clock)) : undefined;
-  await (network ? nodeServer?.listenInMemory(network) : nodeServer?.listen(credentials));
-  const server = await startServer(options, {
-    credentials,
-    storage,
-    tokenFile,
-    log,
-    clock,
-    faults,
-    nodeServer,
-    network,
-  });
+  if (network) await nodeServer?.listenInMemory(network);
+  else await nodeServer?.listen(credentials);
+  const serverContext = { credentials, storage, tokenFile, log, clock, faults, nodeServer, network };
+  const server = await startServer(options, serverContext);
   resources.defer(() => server.close());
+
   const address = network?.clientConfig ?? { servers: [server.url], ca: credentials.servingCa };
   const configOf = (component: ComponentName): ClientConfig => ({ ...address, token: tokens[component] });
   const clientOf = (component: ComponentName): RestClient =>
     resources.use(new RestClient({ ...configOf(component), userAgent: component }));
-  const componentClients = [clientOf('nodes'), clientOf('scheduler'), clientOf('controllers')] as const;
+  const clients = { nodes: clientOf('nodes'), scheduler: clientOf('scheduler'), controllers: clientOf('controllers') };
   const autoscalerClient = options.verticalAutoscaler ? clientOf('vertical-autoscaler') : undefined;
-  const nodesContext = { client: componentClients[0], log, clock, server, nodeServer };
+
+  const nodesContext = { client: clients.nodes, log, clock, server, nodeServer };
   // The programs end after the nodes, which would start new ones.
   const programs = resources.use(await openPrograms(options, nodesContext));
   const components = resources.use(new RunningComponents(log));
   const nodes = runNodes(options, nodesContext, programs, components);
-  const { scheduler = true, controllers = true } = options;
+  const { controllers = true } = options;
   const client = clientOf('admin');
   await Promise.all([
     nodes.add(nodeNames(options), nodeOptions(options)),
     controllers && !parts.storage && ensureDefaultAccount(client),
-    nodeServer && applyAddOnObjects(componentClients[0], { port: nodeServer.port, ca: credentials.servingCa }),
+    nodeServer && applyAddOnObjects(clients.nodes, { port: nodeServer.port, ca: credentials.servingCa }),
   ]);
+
   const startingComponents = new Set<string>();
   // Scheduler and controllers start last, because their initial lists would delay the first requests.
-  const contextOf = (index: 1 | 2) => ({ client: componentClients[index], log, clock, startingComponents });
-  if (scheduler)
-    await components.runRestartable('scheduler', () =>
-      prepareScheduler(scheduler === true ? {} : scheduler, contextOf(1)),
-    );
-  if (controllers)
-    await components.runRestartable('controllers', async () => createControllers(options, credentials, contextOf(2)));
-  if (autoscalerClient !== undefined)
+  await startControlLoops(options, components, { clients, credentials, log, clock, startingComponents });
+  if (autoscalerClient !== undefined) {
     await startAutoscaler(options, components, { admin: client, client: autoscalerClient, credentials, clock, log });
-  const watching = [...componentClients, autoscalerClient].filter((one) => one !== undefined);
+  }
+  const watching = [...Object.values(clients), autoscalerClient].filter((one) => one !== undefined);
   connectClock(clock, { server, storage, nodes, componentClients: watching, startingComponents });
   resources.defer(() => faults.close());
 
   const activeResources = resources.move();
   let stopped: Promise<void> | undefined;
-  const stop = (): Promise<void> => (stopped ??= activeResources.disposeAsync());
+  const stop = (): Promise<void> => {
+    stopped ??= activeResources.disposeAsync();
+    return stopped;
+  };
   return {
     url: address.servers[0]!,
     ...createAccess(configOf('admin'), credentials, activeResources),
@@ -169,6 +163,41 @@ export async function startClusterWith(options: ClusterOptions, parts: ClusterPa
     stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+/** Opens the credentials and the store, unless the caller provides them. */
+async function openState(
+  { store = 'memory' }: ClusterOptions,
+  parts: ClusterParts,
+  clock: SimulatedClock,
+): Promise<{ credentials: ClusterCredentials; storage: Storage }> {
+  const [credentials, storage] = await Promise.all([
+    parts.credentials ?? (store === 'memory' ? createCredentials() : loadCredentials(join(store.path, 'pki'))),
+    parts.storage ?? openStorage(store, clock, parts.storeOptions),
+  ]);
+  return { credentials, storage };
+}
+
+interface ControlLoopsContext extends Omit<ComponentContext, 'client'> {
+  readonly clients: Readonly<Record<'scheduler' | 'controllers', RestClient>>;
+  readonly credentials: ClusterCredentials;
+}
+
+/** Starts the scheduler and the controllers, unless the options turn them off. */
+async function startControlLoops(
+  options: ClusterOptions,
+  components: RunningComponents,
+  { clients, credentials, ...shared }: ControlLoopsContext,
+): Promise<void> {
+  const { scheduler = true, controllers = true } = options;
+  if (scheduler) {
+    const context = { ...shared, client: clients.scheduler };
+    await components.runRestartable('scheduler', () => prepareScheduler(scheduler === true ? {} : scheduler, context));
+  }
+  if (controllers) {
+    const context = { ...shared, client: clients.controllers };
+    await components.runRestartable('controllers', async () => createControllers(options, credentials, context));
+  }
 }
 
 /** Loads the vertical autoscaler, and waits until it runs. */

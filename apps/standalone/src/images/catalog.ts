@@ -17,12 +17,14 @@ export class ImageCatalog {
   pullError(reference: string): string | undefined {
     const { name, tag } = split(reference);
     const tags = this.find(reference)?.tags;
-    if (tags === undefined || reference.includes('@') || tags.some((pattern) => matches(pattern, tag)))
+    if (tags === undefined || reference.includes('@') || tags.some((pattern) => matches(pattern, tag))) {
       return undefined;
+    }
     return `manifest for ${name}:${tag} not found: manifest unknown (the simulated image has the tags ${tags.join(', ')})`;
   }
 }
 
+/** Splits `NAME[:TAG][@DIGEST]`. A colon before the last slash belongs to the port of a registry. */
 function split(reference: string): { name: string; tag: string } {
   const [named = ''] = shortName(reference).split('@');
   const colon = named.indexOf(':', named.lastIndexOf('/'));
@@ -42,8 +44,8 @@ function matches(pattern: string, tag: string): boolean {
   const hasStart = start
     .split('')
     .every((one, index) => (one === '?' ? /\d/.test(tag.charAt(index)) : one === tag[index]));
-  return (
-    hasStart &&
-    (start === pattern ? tag.length === start.length : !/^\d\d$/.test(tag.slice(start.length - 1, start.length + 1)))
-  );
+  if (!hasStart) return false;
+  if (!pattern.endsWith('*')) return tag.length === start.length;
+  const continuesNumber = /^\d\d$/.test(tag.slice(start.length - 1, start.length + 1));
+  return !continuesNumber;
 }

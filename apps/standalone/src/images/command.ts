@@ -4,12 +4,11 @@ import { ImageServer, type ServerHost, type ServerSettings } from './server.ts';
 import type { SimulatedImage, SimulatedServer } from './simulated-image.ts';
 
 /** Returns the two parts of an image's command, with their defaults. */
-export function commandOf({
-  entrypoint = [],
-  command,
-  ports,
-}: SimulatedImage): Record<'entrypoint' | 'command', readonly string[]> {
-  return { entrypoint, command: command ?? (entrypoint.length > 0 ? [] : [ports ? 'server' : 'sh']) };
+export function commandOf(image: SimulatedImage): Record<'entrypoint' | 'command', readonly string[]> {
+  const { entrypoint = [], command, ports } = image;
+  if (command) return { entrypoint, command };
+  if (entrypoint.length > 0) return { entrypoint, command: [] };
+  return { entrypoint, command: [ports ? 'server' : 'sh'] };
 }
 
 /** Returns the server that a command starts, or else a description of the part that is not simulated. */
@@ -21,8 +20,10 @@ export function findServer(
   if (image === undefined || name !== baseName(path)) return `the command ${path}`;
   const subcommand = new Map(Object.entries(image.subcommands ?? {})).get(args[0] ?? '');
   const data = subcommand ?? image;
-  const skipped = subcommand ? args.slice(0, 1) : defaults;
-  const flags = skipped.every((one, index) => one === args[index]) && parseFlags(data, args.slice(skipped.length));
+  // The flags follow the name of a subcommand, or else the image's own arguments.
+  const leading = subcommand ? args.slice(0, 1) : defaults;
+  const hasLeading = leading.every((one, index) => one === args[index]);
+  const flags = hasLeading ? parseFlags(data, args.slice(leading.length)) : undefined;
   // The arguments are left out, because they can contain the values of Secrets.
   if (!flags) return `${name} with these arguments`;
   const mounted = mountPaths.find((one) => image.configuration?.some((folder) => isWithin(one, folder)));
@@ -46,7 +47,10 @@ export function programsOf(host: ServerHost, running: ImageServer | undefined): 
     const server = running ?? new ImageServer(settings, process, host, ended.reject);
     const problem = running ? undefined : server.listen();
     running = undefined;
-    if (problem !== undefined) return process.printError(`${problem}\n`).then(() => 1);
+    if (problem !== undefined) {
+      await process.printError(`${problem}\n`);
+      return 1;
+    }
     for (const signal of ['TERM', 'INT', 'QUIT'] as const) process.onSignal(signal, ended.resolve);
     process.signal.addEventListener('abort', () => server.close());
     await Promise.race([ended.promise, waitForAbort(process.signal)]);
@@ -62,12 +66,15 @@ function serverCommand(image: SimulatedImage | undefined): string[] {
   return [baseName(path), ...args];
 }
 
-/** Returns undefined if an argument is no flag of the server. */
+/** Parses `--name=value` and `--name value`, with one dash or two. Returns undefined for any other argument. */
 function parseFlags({ flags = {} }: SimulatedServer, args: string[]): ServerSettings['flags'] | undefined {
   const values = Object.fromEntries(Object.entries(flags).map(([name, value]) => [name, toBytes(value)]));
-  while (args.length > 0) {
-    const [, name = '', value = args.shift()] = /^--?([\w-]+)(?:=(.*))?$/s.exec(args.shift() ?? '') ?? [];
-    if (!Object.hasOwn(flags, name) || value === undefined) return undefined;
+  const rest = args.values();
+  for (const arg of rest) {
+    const [, name, attached] = /^--?([\w-]+)(?:=(.*))?$/s.exec(arg) ?? [];
+    if (name === undefined || !Object.hasOwn(flags, name)) return undefined;
+    const value = attached ?? rest.next().value;
+    if (value === undefined) return undefined;
     values[name] = value;
   }
   return values;

@@ -19,7 +19,10 @@ import type { SimulatedImage, SimulatedServer } from './simulated-image.ts';
 const texts = checkList(checkText);
 const textsByName = checkMap(checkText);
 const serverFields: Record<keyof SimulatedServer, Check> = {
-  ports: checkList((value, path) => String(value).startsWith('${') || checkPort(value, path)),
+  ports: checkList((value, path) => {
+    const isVariable = String(value).startsWith('${');
+    if (!isVariable) checkPort(value, path);
+  }),
   flags: textsByName,
   pages: textsByName,
   page: checkText,
@@ -58,8 +61,11 @@ export async function readImages(sources: readonly (string | SimulatedImage)[]):
   for (const source of sources) {
     let place = '';
     try {
-      if (typeof source !== 'string') images.push(toImage(source));
-      for (const file of typeof source === 'string' ? await findFiles(source, false) : []) {
+      if (typeof source !== 'string') {
+        images.push(toImage(source));
+        continue;
+      }
+      for (const file of await findFiles(source, false)) {
         place = ` in ${file}`;
         images.push(...parseImages(await readTextFile(file)));
       }
@@ -76,12 +82,15 @@ export async function readImages(sources: readonly (string | SimulatedImage)[]):
 function parseImages(text: string): SimulatedImage[] {
   return parseAllDocuments(text, { merge: true }).flatMap((document) => {
     if (document.errors[0] !== undefined) throw new Error(document.errors[0].message.split(':\n')[0]);
-    return [(document.toJS() as unknown) ?? []].flat().map(toImage);
+    const content: unknown = document.toJS() ?? [];
+    return Array.isArray(content) ? content.map(toImage) : [toImage(content)];
   });
 }
 
 function toImage(value: unknown): SimulatedImage {
   const { page, pages, folder } = (value ?? {}) as SimulatedImage;
-  checkFields(imageFields, (page ?? pages ?? folder) === undefined ? ['names'] : ['names', 'ports'])(value, '');
+  const servesHttp = (page ?? pages ?? folder) !== undefined;
+  const check = checkFields(imageFields, servesHttp ? ['names', 'ports'] : ['names']);
+  check(value, '');
   return value as SimulatedImage;
 }

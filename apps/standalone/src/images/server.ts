@@ -53,7 +53,8 @@ export class ImageServer {
   /** Opens the ports. @returns the error message if one cannot be opened */
   listen(): string | undefined {
     const { ports = [], page, pages, folder, log = [] } = this.#settings.data;
-    const accept = (page ?? pages ?? folder) === undefined ? undefined : this.#accept.bind(this);
+    const servesHttp = (page ?? pages ?? folder) !== undefined;
+    const accept = servesHttp ? this.#accept.bind(this) : undefined;
     for (const text of ports.map((one) => this.#fill(String(one)))) {
       const port = Number(/(?:^|:)(\d{1,5})$/.exec(text)?.[1]);
       const address = /^(127\.0\.0\.1|localhost):/.test(text) ? '127.0.0.1' : '';
@@ -73,18 +74,19 @@ export class ImageServer {
     for (const connection of this.#connections) connection.abort();
   }
 
-  /** Whether each connection to a port succeeds, and each request for a path, unless a process changes the container. */
+  /**
+   * Whether each connection to a port succeeds, and each request for a path, unless a process changes the container.
+   */
   alwaysAnswers(port: number | undefined, path?: string): boolean {
     const { failsAfterMs, folder, cpuPerRequestMs } = this.#settings.data;
     if (!this.#listeners.some((one) => one.port === port && one.address === '')) return false;
     if (path === undefined) return true;
     if (failsAfterMs !== undefined || cpuPerRequestMs !== undefined) return false;
+    if (this.#pageAt(path) !== undefined) return true;
     const file = `${folder}${path.replace(/\/$/, '/index.html')}`;
     const { image, mountPaths } = this.#host;
-    return (
-      this.#pageAt(path) !== undefined ||
-      (image?.files?.[file] !== undefined && !mountPaths.some((one) => isWithin(file, one)))
-    );
+    const isHiddenByMount = mountPaths.some((one) => isWithin(file, one));
+    return image?.files?.[file] !== undefined && !isHiddenByMount;
   }
 
   #accept(socket: Socket, client: string): void {
@@ -92,7 +94,9 @@ export class ImageServer {
     const connection = new AbortController();
     this.#connections = [...this.#connections, connection];
     serveHttp(socket, (request) => this.#answer(request, client, connection.signal), connection.signal)
-      .finally(() => (this.#connections = this.#connections.filter((one) => one !== connection)))
+      .finally(() => {
+        this.#connections = this.#connections.filter((one) => one !== connection);
+      })
       .catch(this.#onError);
   }
 
@@ -104,8 +108,9 @@ export class ImageServer {
     this.#requests++;
     const values = { client, method: request.method, path: request.path, agent: header(request, 'user-agent') ?? '-' };
     const response = this.#respond(request, values);
-    if (requestLog && !unloggedPaths?.includes(request.path))
+    if (requestLog && !unloggedPaths?.includes(request.path)) {
       await this.#process.print(`${this.#fill(requestLog, { ...values, status: response.status })}\n`);
+    }
     return response;
   }
 
@@ -114,8 +119,9 @@ export class ImageServer {
     if (this.#clock.epochMs() - this.#startedAtMs > failsAfterMs) return textResponse(500, 'error');
     const [path = ''] = request.path.split('?');
     const text = this.#pageAt(path);
-    if (text !== undefined)
+    if (text !== undefined) {
       return textResponse(200, this.#fill(text, values), text.startsWith('<') ? 'text/html' : undefined);
+    }
     if (folder === undefined) return notSimulatedResponse(`the page ${path}`);
     const response = serveFolder(this.#host.files, folder, request);
     // As in nginx, a folder without index.html is forbidden.
@@ -127,6 +133,7 @@ export class ImageServer {
     return Object.hasOwn(pages, path) ? pages[path] : page;
   }
 
+  /** Replaces each `${NAME}` with a value of the request or the server, a flag, or else a variable of the container. */
   #fill(text: string, more?: Values): string {
     const nowMs = this.#clock.epochMs();
     const state = {

@@ -10,7 +10,11 @@
 export interface SimulatedImage extends SimulatedServer {
   /** Names without a tag. A name with a tag applies only to that tag. */
   readonly names: readonly string[];
-  /** The tags that exist. `?` stands for a digit, and a `*` at the end for a suffix: `1.2?*` has `1.27.3`, but not `1.273`. Default: all. */
+  /**
+   * The tags that exist.
+   * `?` stands for a digit, and a `*` at the end for a suffix: `1.2?*` has `1.27.3`, but not `1.273`.
+   * Default: all.
+   */
   readonly tags?: readonly string[] | undefined;
   readonly entrypoint?: readonly string[] | undefined;
   /** Default: the server, or else `sh`. */

@@ -103,5 +103,6 @@ function waitUntilEstablished(client: RestClient, name: string, signal?: AbortSi
 
 function describe({ object: { kind, metadata }, file }: Manifest): string {
   const name = metadata?.name ?? metadata?.generateName;
-  return `${file === undefined ? '' : `${file}: `}${kind}${name === undefined ? '' : ` ${name}`}`;
+  const object = name === undefined ? kind : `${kind} ${name}`;
+  return file === undefined ? object : `${file}: ${object}`;
 }

@@ -37,21 +37,22 @@ export class Balancer {
     const matches = ({ clusterIP, externalIPs, balancerIPs, port, nodePort }: ServicePort): boolean =>
       (isForNode && nodePort === number) ||
       (port === number && [clusterIP, ...externalIPs, ...balancerIPs].includes(to));
-    const port = build(this.#views.list())
-      .services.flatMap(({ ports }) => ports)
-      .find((one) => one.protocol === protocol && matches(one));
+    const { services } = build(this.#views.list());
+    const port = services.flatMap(({ ports }) => ports).find((one) => one.protocol === protocol && matches(one));
     if (port === undefined) return undefined;
     const endpoints = port.internalLocal && to === port.clusterIP ? port.localEndpoints : port.clusterEndpoints;
     return { service: port.title.replace(/:.*/, ''), endpoint: this.#pick(port, endpoints, packet.from) };
   }
 
+  /** Picks an endpoint at random. With session affinity, a client keeps its last one until it has paused too long. */
   #pick({ title, affinitySeconds }: ServicePort, endpoints: readonly Endpoint[], from: string): Endpoint | undefined {
     const random = endpoints[Math.floor(Math.random() * endpoints.length)];
     if (affinitySeconds === undefined) return random;
     const nowMs = this.#clock.monotonicMs();
     const last = this.#affinities.get(`${title} ${from}`, () => ({ untilMs: 0 }));
     const chosen = endpoints.find(({ address }) => address === last.address && nowMs < last.untilMs) ?? random;
-    Object.assign(last, { address: chosen?.address, untilMs: nowMs + affinitySeconds * 1_000 });
+    last.address = chosen?.address;
+    last.untilMs = nowMs + affinitySeconds * 1_000;
     return chosen;
   }
 }

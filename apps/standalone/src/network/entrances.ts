@@ -67,6 +67,7 @@ export function notSimulatedResponse(what: string): HttpResponse {
   return { status: 501, headers: [['Content-Type', 'text/plain']], body: `${notSimulated(what)}\n` };
 }
 
+/** Throws the error of a failed connection. A program that is not simulated answers with a page about that. */
 function toSocket(connection: Connection, address: string, port: number): Socket {
   if (typeof connection === 'object') return connection;
   if (connection !== 'unknown') {

@@ -46,7 +46,8 @@ export class NameServer {
   answer(name: string, type: keyof typeof recordType): ReturnType<Network['query']> {
     const labels = name.toLowerCase().replace(/\.$/, '').split('.');
     const zone = { domain: clusterDomain, ttl: 30, pods: 'insecure', ownAddresses: [] } as const;
-    const limits = { rotation: this.#rotation++, maxRecords: 256 };
+    const limits = { rotation: this.#rotation, maxRecords: 256 };
+    this.#rotation++;
     const found = answerQuestion({ labels, type: recordType[type] }, this.#index, zone, limits);
     if (found.kind === 'forward') return this.#mayBePublic(labels) ? 'outside' : { code: 'NXDOMAIN', answers: [] };
     if (found.kind === 'alias') return 'outside';

@@ -39,11 +39,8 @@ export async function serveNodePorts(
       .setTimeout(idleMs, close)
       .on('error', close)
       .once('close', () => clients.delete(client));
-    const connection = network.connect(
-      undefined,
-      serviceOf(port)?.spec.ipFamilies?.[0] === 'IPv6' ? '::1' : host,
-      port,
-    );
+    const loopback = serviceOf(port)?.spec.ipFamilies?.[0] === 'IPv6' ? '::1' : host;
+    const connection = network.connect(undefined, loopback, port);
     if (connection === 'dropped') client.resume().once('end', close);
     else if (connection === 'refused' || connection === 'outside') client.resetAndDestroy();
     else pipeline(client, toStream(connection, host, port), client, close);
@@ -55,21 +52,22 @@ export async function serveNodePorts(
     if (service === undefined) {
       servers.get(port)?.close();
       servers.delete(port);
+      return undefined;
     }
-    if (service === undefined || servers.has(port)) return undefined;
+    if (servers.has(port)) return undefined;
     const server = createServer({ allowHalfOpen: true }, (client) => accept(client, port));
     try {
       await once(server.listen(port, host), 'listening');
-      servers.set(
-        port,
-        server.on('error', (error) => log.warn({ port, err: error }, 'connection not accepted')),
-      );
+      server.on('error', (error) => log.warn({ port, err: error }, 'connection not accepted'));
+      servers.set(port, server);
       return undefined;
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
-      const text = `Cannot open ${host}:${port}: ${code === 'EADDRINUSE' ? 'another program uses it' : message}. Choose another nodePort, or use kubectl port-forward.`;
-      if (!reported.has(service))
+      const reason = code === 'EADDRINUSE' ? 'another program uses it' : message;
+      const text = `Cannot open ${host}:${port}: ${reason}. Choose another nodePort, or use kubectl port-forward.`;
+      if (!reported.has(service)) {
         recorder.event({ ...service, apiVersion: 'v1', kind: 'Service' }, 'Warning', 'NodePortUnavailable', text);
+      }
       reported.add(service);
       return { requeueAfterMs: retryMs };
     }

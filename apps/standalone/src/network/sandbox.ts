@@ -28,7 +28,10 @@ export class Sandbox {
     if (this.#listeners.has(port)) return undefined;
     const listener = { address, accept };
     this.#listeners.set(port, listener);
-    return () => this.#listeners.get(port) === listener && this.#listeners.delete(port);
+    return () => {
+      // After a second call, the port may belong to another listener.
+      if (this.#listeners.get(port) === listener) this.#listeners.delete(port);
+    };
   }
 
   /** Receives a connection. The result `unknown` means that the program at the port is not simulated. */

@@ -72,8 +72,9 @@ export class SimulatedNetwork {
     this.#balancer = new Balancer(this.informers.services, this.informers.slices, clock);
     this.names = new NameServer(this.#serviceRanges[0]!, this.informers);
     const forget = (): void => this.forgetPolicies();
-    for (const informer of [this.informers.namespaces, this.informers.policies])
+    for (const informer of [this.informers.namespaces, this.informers.policies]) {
       informer.addHandler({ onAdd: forget, onUpdate: forget, onDelete: forget });
+    }
   }
 
   add(sandbox: Sandbox): void {
@@ -104,7 +105,8 @@ export class SimulatedNetwork {
       ping: (address) => this.#route(from, address, 'icmp', 0).failure ?? 'answered',
       query: (server, name, type) => {
         const { failure, packet } = this.#route(from, server, 'udp', 53);
-        return failure ?? (packet.to === this.names.podIP ? this.names.answer(name, type) : 'refused');
+        if (failure) return failure;
+        return packet.to === this.names.podIP ? this.names.answer(name, type) : 'refused';
       },
     };
   }
@@ -116,13 +118,14 @@ export class SimulatedNetwork {
     if (isLoopback(packet.to)) return from?.accept(packet.to, port, packet.to) ?? 'refused';
     let [to] = this.#at(packet.to);
     let result: Connection = failure ?? (this.#isSystem(packet.to) ? 'unknown' : 'refused');
-    for (const sandbox of failure ? [] : this.#at(packet.to))
-      if (result === 'refused') [to, result] = [sandbox, sandbox.accept(packet.to, packet.port, packet.from)];
-    this.#trace(
-      result,
-      { from: from && traced(from), to: to && traced(to), service, address, port, reason },
-      packet.port,
-    );
+    // Of the pods that share an address, the first one with an open port receives the connection.
+    for (const sandbox of this.#at(packet.to)) {
+      if (failure || result !== 'refused') break;
+      to = sandbox;
+      result = sandbox.accept(packet.to, packet.port, packet.from);
+    }
+    const ends = { from: from && traced(from), to: to && traced(to) };
+    this.#trace(result, { ...ends, service, address, port, reason }, packet.port);
     return result;
   }
 
@@ -140,6 +143,7 @@ export class SimulatedNetwork {
     const from = source
       ? source.addresses.find((one) => familyOf(one) === family)
       : addressIn(family, advertisedAddress);
+    // As in Linux, a packet for the address 0.0.0.0 goes to the loopback interface.
     const sent = { from: from ?? '', to: ip?.value ? formatIp(ip) : '127.0.0.1', protocol, port };
     if (ip && source && isLoopback(sent.to)) return { packet: sent };
     if (ip === undefined || from === undefined) return { packet: sent, failure: 'outside' };
@@ -160,21 +164,26 @@ export class SimulatedNetwork {
     if (to === this.names.address && port === 53) return { packet: { ...packet, to: this.names.podIP } };
     const node = this.#nodeAt(to);
     const own = this.informers.nodes.store.get(source?.owner.node.name ?? '');
-    const { service, endpoint } =
-      this.#balancer.choose(packet, node ?? own, node !== undefined || isLoopback(to)) ?? {};
+    const isForNode = node !== undefined || isLoopback(to);
+    const { service, endpoint } = this.#balancer.choose(packet, node ?? own, isForNode) ?? {};
     if (endpoint !== undefined) return { packet: { ...packet, to: endpoint.address, port: endpoint.port }, service };
-    if (service !== undefined)
+    if (service !== undefined) {
       return { packet, service, failure: 'refused', reason: 'the Service has no ready endpoint' };
-    if (this.#serviceRanges.some((range) => cidrContains(range, mustParseIp(to))))
-      return { packet, failure: 'refused', reason: 'no Service has this address and port' };
-    for (const [address, [sandbox]] of node ? this.#sandboxes : []) {
-      if (sandbox?.owner.node.name !== node?.metadata.name || familyOf(address) !== familyOf(to)) continue;
-      const found = sandbox?.owner.pod.spec.containers
-        .flatMap(({ ports = [] }) => ports)
-        .find((one) => one.hostPort === port);
-      if (found !== undefined) return { packet: { ...packet, to: address, port: found.containerPort } };
     }
-    return { packet };
+    if (this.#serviceRanges.some((range) => cidrContains(range, mustParseIp(to)))) {
+      return { packet, failure: 'refused', reason: 'no Service has this address and port' };
+    }
+    return { packet: node ? this.#translateHostPort(packet, node) : packet };
+  }
+
+  #translateHostPort(packet: Packet, node: Node): Packet {
+    for (const [address, [sandbox]] of this.#sandboxes) {
+      if (sandbox?.owner.node.name !== node.metadata.name || familyOf(address) !== familyOf(packet.to)) continue;
+      const ports = sandbox.owner.pod.spec.containers.flatMap((container) => container.ports ?? []);
+      const found = ports.find(({ hostPort }) => hostPort === packet.port);
+      if (found !== undefined) return { ...packet, to: address, port: found.containerPort };
+    }
+    return packet;
   }
 
   /** Returns the reason if a packet is lost on its way. */
@@ -190,9 +199,8 @@ export class SimulatedNetwork {
       this.#policies = new Policies(policies, [...pods, this.names.pod], this.informers.namespaces.store.list());
     }
     if (!this.#policies.allows('egress', packet)) return 'no NetworkPolicy of the sender allows this egress';
-    return this.#policies.allows('ingress', packet)
-      ? undefined
-      : 'no NetworkPolicy of the receiver allows this ingress';
+    if (!this.#policies.allows('ingress', packet)) return 'no NetworkPolicy of the receiver allows this ingress';
+    return undefined;
   }
 
   #trace(result: Connection, fields: Omit<TraceConnection, 'type' | 'time' | 'outcome'>, podPort: number): void {

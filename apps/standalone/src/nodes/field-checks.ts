@@ -20,12 +20,14 @@ export const checkExitCode: Check = (value, path) => {
 
 export const checkQuantity: Check = (value, path) => {
   const isText = typeof value === 'string' || typeof value === 'number';
-  if (!isText || String(value).startsWith('-') || typeof tryParseQuantity(String(value)) === 'string')
+  if (!isText || String(value).startsWith('-') || typeof tryParseQuantity(String(value)) === 'string') {
     throw new Error(`${path}: must be a quantity, such as 250m or 64Mi`);
+  }
 };
 export const checkPort: Check = (value, path) => {
-  if (!Number.isInteger(value) || Number(value) < 1 || Number(value) > 65_535)
+  if (!Number.isInteger(value) || Number(value) < 1 || Number(value) > 65_535) {
     throw new Error(`${path}: must be a port`);
+  }
 };
 
 export function checkList(check: Check): Check {
@@ -53,11 +55,13 @@ export function checkFields(allowed: Readonly<Record<string, Check>>, required: 
       }
       check(one, at(key));
     }
-    for (const key of required) if (object[key] === undefined) throw new Error(`${at(key)}: is missing`);
+    for (const key of required) {
+      if (object[key] === undefined) throw new Error(`${at(key)}: is missing`);
+    }
   };
 }
 
 function asObject(value: unknown, path: string): Record<string, unknown> {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Record<string, unknown>;
-  throw new Error(`${path === '' ? '' : `${path}: `}must be an object`);
+  throw new Error(path === '' ? 'must be an object' : `${path}: must be an object`);
 }

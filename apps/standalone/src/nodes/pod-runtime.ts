@@ -21,7 +21,10 @@ export interface Runtime {
 export interface RuntimeHost {
   readonly node: { readonly name: string; readonly running: boolean };
   readonly objects: ConfigObjects;
-  /** Returns the behaviour that an annotation or a function has set for a container. It has priority over the program. */
+  /**
+   * Returns the behaviour that an annotation or a function has set for a container.
+   * It has priority over the program.
+   */
   configured(container: Container): ContainerBehaviour;
   record(event: PodEvent): void;
   /** Asks for a sync of the pod. */
@@ -71,5 +74,6 @@ export class InputFileError extends Error {}
 
 /** Returns the sentences about something that only a real cluster can do. */
 export function notSimulated(what: string, consequence = ''): string {
-  return `Wherry does not simulate ${what}.${consequence && ` ${consequence}`} For real containers, start a cluster with "wherry up".`;
+  const advice = 'For real containers, start a cluster with "wherry up".';
+  return [`Wherry does not simulate ${what}.`, consequence, advice].filter(Boolean).join(' ');
 }

@@ -1,5 +1,5 @@
 import { isAlreadyExists, isNotFound } from '@wherry/apimachinery';
-import { getCondition, nodes, type Node } from '@wherry/api';
+import { nodes, readyCondition, type Node } from '@wherry/api';
 import { formatTime, Informer, runWorkers, systemClock, WorkQueue, type Clock, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import type { Families } from './families.ts';
@@ -167,7 +167,7 @@ export class SimulatedNodes {
     const stored = this.#nodeObjects.store.get(name);
     if (stored === undefined || !this.#nodes.get(name)?.running) return;
     // The node controller also gives up a running node, if it misses the heartbeats.
-    if (getCondition(stored.status?.conditions, 'Ready')?.reason === 'NodeStatusUnknown') await this.#reportReady(name);
+    if (readyCondition(stored)?.reason === 'NodeStatusUnknown') await this.#reportReady(name);
     await confirmVolumeRemovals(this.#client, stored, signal);
   }
 

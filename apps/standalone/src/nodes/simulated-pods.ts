@@ -1,8 +1,8 @@
 import {
   configMaps,
-  getCondition,
   isPodTerminal,
   pods,
+  readyCondition,
   secrets,
   type ConfigMap,
   type Node,
@@ -275,7 +275,7 @@ function reserveAddress(node: SimulatedNode | undefined, pod: Pod): void {
 /** Returns the status in the API. The informer may not have the last write yet. */
 function writtenStatus({ written }: PodState, { status }: Pod): PodStatus | undefined {
   // The node controller writes this condition without a reason, and may do so after the node has come back.
-  const ready = getCondition(status?.conditions, 'Ready');
+  const ready = readyCondition({ status });
   if (ready?.status === 'False' && ready.reason === undefined) return status;
   const known = withOthersConditions(written, status);
   const resizes = written?.conditions?.filter(({ type }) => type.startsWith('PodResize')) ?? [];

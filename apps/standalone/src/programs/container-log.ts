@@ -11,6 +11,7 @@ const maxLineBytes = 16 << 10;
 export class ContainerLog {
   readonly lines: LogLine[] = [];
   readonly #clock: Clock;
+  /** The incomplete last line of each stream. */
   readonly #begun = { Stdout: '', Stderr: '' };
   #bytes = 0;
   #count = 0;
@@ -20,10 +21,9 @@ export class ContainerLog {
   }
 
   write(stream: LogLine['stream'], bytes: string): void {
-    const lines = (this.#begun[stream] + bytes)
-      .slice(-maxBytes / 2)
-      .split('\n')
-      .slice(-maxBytes / lineBytes);
+    // A huge write is cut first, because the log would drop most of it anyway.
+    const text = (this.#begun[stream] + bytes).slice(-maxBytes / 2);
+    const lines = text.split('\n').slice(-maxBytes / lineBytes);
     const rest = lines.pop() ?? '';
     for (const line of lines) this.#add(stream, `${line}\n`);
     if (rest.length > maxLineBytes) this.#add(stream, rest);
@@ -39,8 +39,12 @@ export class ContainerLog {
   }
 
   #add(stream: LogLine['stream'], bytes: string): void {
-    this.lines.push({ number: this.#count++, atMs: this.#clock.epochMs(), stream, bytes });
+    this.lines.push({ number: this.#count, atMs: this.#clock.epochMs(), stream, bytes });
+    this.#count++;
     this.#bytes += bytes.length + lineBytes;
-    while (this.#bytes > maxBytes) this.#bytes -= this.lines.shift()!.bytes.length + lineBytes;
+    while (this.#bytes > maxBytes) {
+      const oldest = this.lines.shift()!;
+      this.#bytes -= oldest.bytes.length + lineBytes;
+    }
   }
 }

@@ -63,17 +63,19 @@ export class ContainerMachine implements ServerHost {
   }
 
   get files(): FileSystem {
-    return (this.#files ??= this.setup.createFiles(() => {
+    this.#files ??= this.setup.createFiles(() => {
       const volume = this.parts.shared.volumes.createTemporary();
       this.#ownVolumes.push(volume);
       return volume;
-    }));
+    });
+    return this.#files;
   }
 
   work(cpuMs: number): number {
     // The limit can change while the container runs.
     const { resources } = allContainers(this.parts.pod).find(({ name }) => name === this.container.name) ?? {};
-    return this.cpu.work(cpuMs, quantityMilliValue(resources?.limits?.['cpu'] ?? '1') / 1_000 || 1);
+    const limitCores = quantityMilliValue(resources?.limits?.['cpu'] ?? '1') / 1_000;
+    return this.cpu.work(cpuMs, limitCores || 1);
   }
 
   /** Starts a process. @returns the runtime's message if it cannot start */
@@ -81,7 +83,9 @@ export class ContainerMachine implements ServerHost {
     if (this.#hasEnded) return 'container is not running';
     const { env: plain, cwd } = this.setup;
     const env = options.tty ? new Map([['TERM', 'xterm'], ...plain]) : plain;
-    const step = this.parts.shared.processor.createStep((isBusy) => (this.cpu.busyScripts += isBusy ? 1 : -1));
+    const step = this.parts.shared.processor.createStep((isBusy) => {
+      this.cpu.busyScripts += isBusy ? 1 : -1;
+    });
     if (this.#machine === undefined) {
       this.#machine = this.#createMachine();
       this.plainServer?.startProcess();
@@ -103,9 +107,9 @@ export class ContainerMachine implements ServerHost {
   /** Returns the output of a program. An error that a real container might not have gets a note. */
   withNote(output: string): string {
     const what = limitError.test(output) ? 'files, scripts or variables of this size' : this.#lackingFiles(output);
-    return what === undefined
-      ? output
-      : `${output}${toBytes(this.notice(what))}${output.endsWith('\r\n') ? '\r' : ''}\n`;
+    if (what === undefined) return output;
+    const newline = output.endsWith('\r\n') ? '\r\n' : '\n';
+    return output + toBytes(this.notice(what)) + newline;
   }
 
   warn(reason: string, message: string): void {
@@ -131,8 +135,10 @@ export class ContainerMachine implements ServerHost {
     for (const volume of this.#ownVolumes.splice(0)) volume.clear();
   }
 
+  /** Returns the subject of a note, if the output reports a missing file that the real image may have. */
   #lackingFiles(output: string): string | undefined {
-    const [, path] = (this.image?.commands === undefined && missingFileError.exec(output)) || [];
+    if (this.image?.commands !== undefined) return undefined;
+    const [, path] = missingFileError.exec(output) ?? [];
     const isInImage = path !== undefined && !this.mountPaths.some((one) => isWithin(path, one));
     return isInImage ? `most files of the image ${this.container.image}` : undefined;
   }
@@ -147,7 +153,10 @@ export class ContainerMachine implements ServerHost {
       network: shared.network.viewFrom(sandbox),
       memory: new Space(maxMemoryBytes, shared.memory),
       programs: programsOf(this, this.plainServer?.server),
-      hasCommand: (name) => image?.commands?.includes(name) !== false && image?.without?.includes(name) !== true,
+      hasCommand(name) {
+        if (image?.without?.includes(name)) return false;
+        return image?.commands?.includes(name) ?? true;
+      },
     });
   }
 }

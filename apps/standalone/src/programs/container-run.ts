@@ -64,18 +64,18 @@ export class ContainerRun implements ContainerProgram {
     const { container, setup } = this.machine;
     const { command, image } = setup;
     // The arguments of an unknown image may be meant for its entrypoint.
-    if (command.length === 0 || (command[0]?.startsWith('-') && !container.command && !image))
-      return this.#giveUp(`the image ${container.image}`);
-    if (!this.#startPlainServer()) this.#startProcess();
+    const needsEntrypoint = command[0]?.startsWith('-') && !container.command && !image;
+    if (command.length === 0 || needsEntrypoint) return this.#giveUp(`the image ${container.image}`);
+    const isServing = this.#startPlainServer();
+    if (!isServing) this.#startProcess();
     this.#inBackground(this.#afterStart());
   }
 
   stop(): void {
     const { container } = this.machine;
     this.#prober?.keepReadinessOnly(this.#run.id);
-    const signal = (): unknown =>
-      this.#configured.stop ?? (this.#process ? this.#process.kill('TERM') : this.#onExit(0));
-    if (!this.isPlaceholder) this.#inBackground(this.#runHook('PreStop', container.lifecycle?.preStop).then(signal));
+    if (this.isPlaceholder) return;
+    this.#inBackground(this.#runHook('PreStop', container.lifecycle?.preStop).then(() => this.#terminate()));
   }
 
   kill(): void {
@@ -85,6 +85,13 @@ export class ContainerRun implements ContainerProgram {
     this.stdin?.close();
     this.#log.flush();
     this.#ended.abort('the container has ended');
+  }
+
+  /** Sends the stop signal, unless an annotation or a function decides how the container stops. */
+  #terminate(): void {
+    if (this.#configured.stop) return;
+    if (this.#process) this.#process.kill('TERM');
+    else this.#onExit(0);
   }
 
   /** Most pods only run the server of their image, and need neither processes nor files for that. */
@@ -138,7 +145,8 @@ export class ContainerRun implements ContainerProgram {
     const { container, parts } = this.machine;
     if (container.lifecycle?.postStart !== undefined) {
       this.postStart = 'running';
-      this.postStart = (await this.#runHook('PostStart', container.lifecycle.postStart)) ? 'done' : 'failed';
+      const hasSucceeded = await this.#runHook('PostStart', container.lifecycle.postStart);
+      this.postStart = hasSucceeded ? 'done' : 'failed';
       parts.host.wake();
     }
     this.#startProbes();
@@ -162,6 +170,7 @@ export class ContainerRun implements ContainerProgram {
     this.#prober.ensure({ pod, container, instance: this.#run, ip: '' }, parts.shared.clock.epochMs(), reported);
   }
 
+  /** Returns false if the hook has failed while the container still runs. */
   async #runHook(name: string, handler: LifecycleHandler | undefined): Promise<boolean> {
     if (handler === undefined || this.#isOver) return true;
     const { ok } = await runHandler(this.machine, 'hook', handler, maxHookSeconds, this.ended);
@@ -192,6 +201,7 @@ export class ContainerRun implements ContainerProgram {
     host.wake();
   }
 
+  /** Reports something that is not simulated, and turns the container into a placeholder. */
   #giveUp(what: string): void {
     if (this.#isOver) return;
     const { container, parts } = this.machine;

@@ -72,18 +72,12 @@ export function setUpContainer(parts: PodParts, container: Container): Container
   const objects = { ...parts.host.objects, file: volumes.readEnvFile.bind(volumes) };
   const own = containerEnv(pod, container, objects, links, parts.fields);
   const defaults = { PATH: defaultPath, HOSTNAME: hostname, HOME: user.uid === 0 ? '/root' : '/', ...image?.env };
-  const budget = processBudget('the command');
-  const [command, args] = [container.command, container.args].map((words) =>
-    words?.length ? words.map((word) => expandVariables(word, own, budget)) : undefined,
-  );
-  const ofImage = command || !image ? { entrypoint: command ?? [], command: [] } : commandOf(image);
-  // The entrypoints of most images give leading flags to their main program.
-  const main = args?.[0]?.startsWith('-') && ofImage.entrypoint.length === 0 ? image?.command?.slice(0, 1) : undefined;
+  const command = commandLineOf(container, image, own);
   const createMounts = volumes.mountsOf(container, own);
   return {
     image,
     hostname,
-    command: [...(main ?? ofImage.entrypoint), ...(args ?? ofImage.command)].map(toBytes),
+    command: command.map(toBytes),
     env: new Map([...Object.entries(defaults), ...own].map(([name, value]) => [name, toBytes(value)])),
     cwd: toBytes(container.workingDir || '/'),
     createFiles(createVolume) {
@@ -96,13 +90,35 @@ export function setUpContainer(parts: PodParts, container: Container): Container
   };
 }
 
+/** The `command` of a container replaces both parts of the image's command. Its `args` replace only the second part. */
+function commandLineOf(
+  container: Container,
+  image: SimulatedImage | undefined,
+  env: ReadonlyMap<string, string>,
+): string[] {
+  const budget = processBudget('the command');
+  const command = (container.command ?? []).map((word) => expandVariables(word, env, budget));
+  const args = (container.args ?? []).map((word) => expandVariables(word, env, budget));
+  if (command.length > 0 || !image) return [...command, ...args];
+  const ofImage = commandOf(image);
+  if (args.length === 0) return [...ofImage.entrypoint, ...ofImage.command];
+  // The entrypoints of most images give leading flags to their main program.
+  const main = image.command?.[0];
+  if (main !== undefined && ofImage.entrypoint.length === 0 && args[0]?.startsWith('-')) return [main, ...args];
+  return [...ofImage.entrypoint, ...args];
+}
+
 function userOf(pod: Pod, { name, securityContext: own }: Container, image: SimulatedImage | undefined): User {
   const { securityContext: ofPod } = pod.spec;
-  const imageUser = image ? (image.user ?? 0) : (own?.runAsNonRoot ?? ofPod?.runAsNonRoot) ? unknownImageUser : 0;
+  // An unknown image is assumed to have the kind of user that its pod asks for.
+  const isAssumedNonRoot = !image && (own?.runAsNonRoot ?? ofPod?.runAsNonRoot);
+  const imageUser = isAssumedNonRoot ? unknownImageUser : (image?.user ?? 0);
   const found = determineContainerUser(ofPod, own, String(imageUser));
   if ('refused' in found) throw new Error(`${found.refused} (pod: "${formatPodName(pod)}", container: ${name})`);
   const [uid = 0, gid = 0] = (found.user ?? String(imageUser)).split(':').map(Number);
-  return { uid, gid, groups: [...new Set([gid, ofPod?.fsGroup ?? gid, ...(ofPod?.supplementalGroups ?? [])])] };
+  const fsGroup = ofPod?.fsGroup ?? gid;
+  const supplementalGroups = ofPod?.supplementalGroups ?? [];
+  return { uid, gid, groups: [...new Set([gid, fsGroup, ...supplementalGroups])] };
 }
 
 /** Returns the files of the image, and those that a kubelet adds. */
@@ -126,8 +142,9 @@ function rootMounts(
   };
   for (const path of ['', ...folders, workingDir ?? '']) root.set(inRoot(path), { ...owner, mode: 0o755 });
   root.set('tmp', { ...owner, mode: 0o1777 });
-  for (const [path, text] of Object.entries(files))
+  for (const [path, text] of Object.entries(files)) {
     root.set(inRoot(path), { ...owner, data: toBytes(text), mode: text.startsWith('#!') ? 0o755 : 0o644 });
+  }
   message.set('message', { ...owner, data: '', mode: 0o666 });
   return [
     { path: '/', volume: root, readOnly: securityContext?.readOnlyRootFilesystem },

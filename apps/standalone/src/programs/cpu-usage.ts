@@ -19,7 +19,8 @@ export class CpuUsage {
 
   get millicores(): number {
     const cpuMs = this.#recent().reduce((sum, one) => sum + one.cpuMs, 0);
-    return Math.max(1, Math.min(1_000, Math.round(cpuMs / windowSeconds)) + 1_000 * this.busyScripts);
+    const ofServer = Math.min(1_000, Math.round(cpuMs / windowSeconds));
+    return Math.max(1, ofServer + 1_000 * this.busyScripts);
   }
 
   /** Adds work for a server with one thread. @returns the time until it is done, after all earlier work */
@@ -29,7 +30,9 @@ export class CpuUsage {
     const last = this.#seconds.at(-1);
     if (last?.second === second) last.cpuMs += cpuMs;
     else this.#seconds = [...this.#recent(), { second, cpuMs }];
-    this.#doneAtMs = Math.min(Math.max(nowMs, this.#doneAtMs) + cpuMs / Math.min(1, limitCores), nowMs + maxDelayMs);
+    const startMs = Math.max(nowMs, this.#doneAtMs);
+    const durationMs = cpuMs / Math.min(1, limitCores);
+    this.#doneAtMs = Math.min(startMs + durationMs, nowMs + maxDelayMs);
     return this.#doneAtMs - nowMs;
   }
 

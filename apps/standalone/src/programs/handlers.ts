@@ -54,7 +54,8 @@ export function alwaysSucceeds(
   const { port, host } = httpGet ?? tcpSocket ?? {};
   if (hasProcesses || host || httpGet?.scheme === 'HTTPS') return false;
   const number = typeof port === 'string' ? container.ports?.find(({ name }) => name === port)?.containerPort : port;
-  return plainServer?.server.alwaysAnswers(number, httpGet && (httpGet.path ?? '/')) === true;
+  const path = httpGet ? (httpGet.path ?? '/') : undefined;
+  return plainServer?.server.alwaysAnswers(number, path) === true;
 }
 
 async function runCommand(
@@ -65,7 +66,11 @@ async function runCommand(
 ): Promise<ProbeOutcome> {
   let output = '';
   let assumed: ProbeOutcome | undefined;
-  const stdout = { write: (bytes: string) => void (output = (output + bytes).slice(0, maxOutputBytes)) };
+  const stdout = {
+    write: (bytes: string) => {
+      output = (output + bytes).slice(0, maxOutputBytes);
+    },
+  };
   const onNotSimulated = (what: string): void => {
     assumed = assumeSuccess(machine, what);
     if (typeof process !== 'string') process.killTree();
@@ -78,6 +83,7 @@ async function runCommand(
   throw new Error(`command timed out: "${command.join(' ')}" timed out after ${seconds}s`);
 }
 
+/** Runs a handler of the kind httpGet, tcpSocket or grpc. Simulated servers speak only plain HTTP. */
 async function connect(
   machine: ContainerMachine,
   use: HandlerUse,
@@ -95,6 +101,7 @@ async function connect(
   const socket = sandbox.accept(ip, port, fields.hostIps[0] ?? '');
   if (socket === 'refused') throw new Error(`${prefix}dial tcp ${address}: connect: connection refused`);
   if (socket === 'unknown') return tcpSocket ? success : assumeSuccess(machine, `the program at port ${port}`);
+  // As in the kubelet, a hook falls back to HTTP, and then sends no credentials.
   if (use === 'hook' && httpGet?.scheme === 'HTTPS') {
     socket.close();
     const httpHeaders = httpGet.httpHeaders?.filter(({ name }) => name.toLowerCase() !== 'authorization');
@@ -105,9 +112,8 @@ async function connect(
   if (httpGet?.scheme !== 'HTTP') {
     socket.close();
     if (tcpSocket) return success;
-    throw new Error(
-      httpGet ? `${prefix}http: server gave HTTP response to HTTPS client` : `failed to connect service "${address}"`,
-    );
+    if (httpGet) throw new Error(`${prefix}http: server gave HTTP response to HTTPS client`);
+    throw new Error(`failed to connect service "${address}"`);
   }
   const request = {
     method: 'GET',
@@ -116,8 +122,9 @@ async function connect(
     body: '',
   };
   const response = await requestHttp(socket, request, signal);
-  if (signal.aborted)
+  if (signal.aborted) {
     throw new Error(`${prefix}context deadline exceeded (Client.Timeout exceeded while awaiting headers)`);
+  }
   if (!response) throw new Error(`${prefix}EOF`);
   if (response.status === 501) return assumeSuccess(machine, `the page ${path}`);
   return {

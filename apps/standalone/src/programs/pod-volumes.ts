@@ -80,7 +80,10 @@ export class PodVolumes {
     return unbound && `Unable to attach or mount volumes: unmounted volumes=[${unbound.name}]: PVC is not bound`;
   }
 
-  /** Returns a function that creates the mounts of a container. Its argument creates a volume that ends with the container. */
+  /**
+   * Returns a function that creates the mounts of a container.
+   * Its argument creates a volume that ends with the container.
+   */
   mountsOf({ volumeMounts = [] }: Container, env: ReadonlyMap<string, string>): (createOwn: () => Volume) => Mount[] {
     const atStart = this.#sources;
     const budget = processBudget('the mounts');
@@ -91,8 +94,9 @@ export class PodVolumes {
       volumeMounts.map(({ name, mountPath, readOnly }, index) => {
         const spec = this.#specs.find((one) => one.name === name) ?? { name };
         const mount = { path: toBytes(mountPath), subPath: subPaths[index] || undefined };
-        if (!fileTypes.some((type) => type.sourceOf(spec)))
+        if (!fileTypes.some((type) => type.sourceOf(spec))) {
           return { ...mount, volume: this.#stored(spec), readOnly: readOnly || spec.persistentVolumeClaim?.readOnly };
+        }
         // A mount with a subPath receives no updates.
         if (mount.subPath) return { ...mount, volume: this.#fill(createOwn(), spec, atStart), readOnly: true };
         const volume =
@@ -110,7 +114,7 @@ export class PodVolumes {
   release(): void {
     for (const volume of this.#projected.values()) volume.clear();
     this.#projected.clear();
-    for (const { name } of this.#specs) this.#context.volumes.remove(this.#keyOf({ name })!);
+    for (const { name } of this.#specs) this.#context.volumes.remove(this.#ownKey(name));
   }
 
   /** As on a real node, the files of a deleted object stay. */
@@ -126,11 +130,16 @@ export class PodVolumes {
     };
   }
 
+  /** Returns the key of a volume that ends with the pod. */
+  #ownKey(name: string): string {
+    return `pod/${this.#sources.pod.metadata.uid}/${name}`;
+  }
+
+  /** Returns the key of a volume in the store, or undefined if its claim is not bound. */
   #keyOf({ name, persistentVolumeClaim, ephemeral, hostPath }: VolumeSpec): string | undefined {
     const { metadata } = this.#sources.pod;
     const claim = ephemeral ? `${metadata.name}-${name}` : persistentVolumeClaim?.claimName;
-    if (claim === undefined)
-      return hostPath ? `node/${this.#host.node.name}/${hostPath.path}` : `pod/${metadata.uid}/${name}`;
+    if (claim === undefined) return hostPath ? `node/${this.#host.node.name}/${hostPath.path}` : this.#ownKey(name);
     const volumeName = this.#context.volumeOfClaim(`${metadata.namespace}/${claim}`);
     return volumeName ? persistentKey(volumeName) : undefined;
   }
@@ -140,9 +149,10 @@ export class PodVolumes {
       const message = notSimulated(`the content of the volume ${spec.name}`, 'It starts as an empty folder.');
       this.#host.record({ type: 'Warning', reason: 'NotSimulated', message });
     }
-    return this.#context.volumes.get(this.#keyOf(spec) ?? this.#keyOf({ name: spec.name })!);
+    return this.#context.volumes.get(this.#keyOf(spec) ?? this.#ownKey(spec.name));
   }
 
+  /** Writes the files of a volume with one of the `fileTypes`. A failure becomes an event. */
   #fill(volume: Volume, spec: VolumeSpec, { pod, configMaps, secrets }: Sources): Volume {
     const type = fileTypes.find((one) => one.sourceOf(spec))!;
     const objects = {

@@ -12,12 +12,20 @@ const busyIntervalMs = 20;
 const busyTurnMs = 3;
 const maxSettleTurns = 32;
 
+/** The time that scripts have in one turn of the event loop. */
+interface Slice {
+  readonly endMs: number;
+  lastStepMs: number;
+}
+
 /** Shares the one thread of the cluster between scripts, so that endless loops take only a small part of it. */
 export class Processor implements Worker {
   readonly #clock: Clock;
+  /** The scripts that continue in the next slice. */
   readonly #waiting: (() => void)[] = [];
+  /** The scripts without credit, in the order of their turns. */
   readonly #busy: (() => void)[] = [];
-  #slice: { readonly endMs: number; lastStepMs: number } | undefined;
+  #slice: Slice | undefined;
   #busyTimer: NodeJS.Timeout | undefined;
 
   constructor(clock: Clock) {
@@ -31,24 +39,34 @@ export class Processor implements Worker {
 
   /** Waits until no script has work, but only for a few turns. */
   async settle(): Promise<void> {
-    for (let turns = 0; turns === 0 || (turns < maxSettleTurns && this.#slice !== undefined); turns++)
+    for (let turns = 0; turns < maxSettleTurns; turns++) {
       await new Promise((resolve) => setImmediate(resolve));
+      if (this.#slice === undefined) return;
+    }
   }
 
-  /** Returns the function that a script awaits at each step. @param setBusy is called when it is slowed down, and afterwards */
+  /**
+   * Returns the function that a script awaits at each step.
+   * @param setBusy is called when it is slowed down, and afterwards
+   */
   createStep(setBusy: (isBusy: boolean) => void): () => Promise<void> | undefined {
     let creditMs = maxCreditMs;
     let lastMs = this.#clock.monotonicMs();
-    let lastSlice: object | undefined;
+    let lastSlice: Slice | undefined;
     let turn: Promise<void> | undefined;
     const waitForTurn = async (isBusy: boolean): Promise<void> => {
       if (isBusy) setBusy(true);
       await new Promise<void>((resolve) => {
-        (isBusy ? this.#busy : this.#waiting).push(resolve);
+        const queue = isBusy ? this.#busy : this.#waiting;
+        queue.push(resolve);
         this.#scheduleBusyTurn();
       });
-      if (isBusy) setBusy(false);
-      [creditMs, lastSlice, turn] = [isBusy ? busyTurnMs : creditMs, this.#currentSlice(), undefined];
+      if (isBusy) {
+        setBusy(false);
+        creditMs = busyTurnMs;
+      }
+      turn = undefined;
+      lastSlice = this.#currentSlice();
       lastMs = this.#clock.monotonicMs();
     };
     return () => {
@@ -58,19 +76,22 @@ export class Processor implements Worker {
       if (slice !== lastSlice) creditMs = Math.min(maxCreditMs, creditMs + (nowMs - lastMs) * earnedShare);
       // Scripts take turns at every step, so each pays for the time since the last step of any of them.
       creditMs -= Math.min(realMs - slice.lastStepMs, maxStepMs);
-      [slice.lastStepMs, lastSlice, lastMs] = [realMs, slice, nowMs];
+      slice.lastStepMs = realMs;
+      lastSlice = slice;
+      lastMs = nowMs;
       if (creditMs < 0 || realMs > slice.endMs) turn ??= waitForTurn(creditMs < 0);
       return turn;
     };
   }
 
-  #currentSlice(): { readonly endMs: number; lastStepMs: number } {
+  #currentSlice(): Slice {
     if (this.#slice !== undefined) return this.#slice;
     setImmediate(() => {
       this.#slice = undefined;
       for (const resume of this.#waiting.splice(0)) resume();
     });
-    return (this.#slice = { endMs: performance.now() + sliceMs, lastStepMs: performance.now() });
+    this.#slice = { endMs: performance.now() + sliceMs, lastStepMs: performance.now() };
+    return this.#slice;
   }
 
   #scheduleBusyTurn(): void {

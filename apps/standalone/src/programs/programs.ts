@@ -74,7 +74,8 @@ export class Programs implements Runtime, SharedParts, AsyncDisposable {
 
   /** The shipped images are read for the first pod, so that they do not delay the start of the cluster. */
   get images(): ImageCatalog {
-    return (this.#images ??= new ImageCatalog([...readShippedImages(), ...this.#ownImages]));
+    this.#images ??= new ImageCatalog([...readShippedImages(), ...this.#ownImages]);
+    return this.#images;
   }
 
   get #informers() {
@@ -103,8 +104,9 @@ export class Programs implements Runtime, SharedParts, AsyncDisposable {
   }
 
   updateVolumes(namespace: string | undefined, name: string): void {
-    for (const { pod, volumes } of this.#pods.values())
+    for (const { pod, volumes } of this.#pods.values()) {
       if (pod.metadata.namespace === namespace && volumes.uses(name)) volumes.update(pod);
+    }
   }
 
   behaviourOfImage(image: string): ContainerBehaviour {
@@ -117,7 +119,8 @@ export class Programs implements Runtime, SharedParts, AsyncDisposable {
   }
 
   async serveStream(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    (await import('./stream-server.ts')).serveStream(this.#pods, request, socket, head);
+    const { serveStream } = await import('./stream-server.ts');
+    serveStream(this.#pods, request, socket, head);
   }
 
   openProxyRequest(to: Parameters<typeof openProxyRequest>[1], request: BackendRequest): ClientRequest {
@@ -125,7 +128,9 @@ export class Programs implements Runtime, SharedParts, AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const pod of this.#pods.values()) for (const run of pod.running) run.kill();
+    for (const pod of this.#pods.values()) {
+      for (const run of pod.running) run.kill();
+    }
     await this.volumes[Symbol.asyncDispose]();
   }
 }

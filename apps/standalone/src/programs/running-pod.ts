@@ -40,13 +40,15 @@ export class RunningPod implements PodRuntime, PodParts {
     return [...this.#runs.values()].filter(({ machine }) => !machine.hasEnded);
   }
 
-  /** A placeholder may listen on any port. */
+  /** A placeholder may listen on any port. Returns undefined if the answer depends on a program that runs. */
   isPortOpen(port: number): boolean | undefined {
-    const answers = this.running.map(
-      ({ machine, isPlaceholder }) =>
-        this.host.configured(machine.container).listen?.includes(port) ?? (isPlaceholder || undefined),
-    );
-    return answers.includes(true) || (answers.includes(undefined) ? undefined : false);
+    const answers = this.running.map(({ machine, isPlaceholder }) => {
+      const { listen } = this.host.configured(machine.container);
+      if (listen) return listen.includes(port);
+      return isPlaceholder ? true : undefined;
+    });
+    if (answers.includes(true)) return true;
+    return answers.includes(undefined) ? undefined : false;
   }
 
   update(pod: Pod): void {
@@ -61,7 +63,8 @@ export class RunningPod implements PodRuntime, PodParts {
 
   start(started: SimulatedContainer, container: Container): string | undefined {
     try {
-      const run = new ContainerRun(started, new ContainerMachine(this, container, setUpContainer(this, container)));
+      const machine = new ContainerMachine(this, container, setUpContainer(this, container));
+      const run = new ContainerRun(started, machine);
       this.#runs.set(started.id, run);
       run.start();
       this.#hasNewScript ||= run.machine.hasProcesses;

@@ -24,7 +24,9 @@ export async function exec(
     if (stream?.writable && stream.writableLength < 1 << 20) stream.write(line);
   };
   let width: number | undefined;
-  client.onResize((size) => (width = size.width));
+  client.onResize((size) => {
+    width = size.width;
+  });
   const streams = { stdin, stdout, stderr, tty, columns: () => width };
   const process = machine.spawn({ command: command.map(toBytes), ...streams, onNotSimulated });
   if (typeof process === 'string') throw new Error(`OCI runtime exec failed: exec failed: ${process}`);
@@ -41,7 +43,11 @@ export async function attach(run: ContainerRun, client: ClientStreams): Promise<
   if (run.isPlaceholder) throw new Error(notSimulated(`the program of the container ${machine.container.name}`));
   const outputs = { Stdout: outputOf(client.stdout), Stderr: outputOf(client.stderr ?? client.stdout) };
   run.attached = [...run.attached, outputs];
-  if (stdin && client.stdin) void copyInput(client, stdin).then(() => machine.container.stdinOnce && stdin.end());
+  if (stdin && client.stdin) {
+    void copyInput(client, stdin).then(() => {
+      if (machine.container.stdinOnce) stdin.end();
+    });
+  }
   await waitForAbort(AbortSignal.any([run.ended, client.disconnected]));
   run.attached = run.attached.filter((one) => one !== outputs);
 }
@@ -55,8 +61,9 @@ function outputOf(
 
 async function copyInput({ stdin, disconnected }: ClientStreams, pipe: Pipe): Promise<void> {
   try {
-    for await (const chunk of stdin?.iterator({ destroyOnReturn: false }) ?? [])
+    for await (const chunk of stdin?.iterator({ destroyOnReturn: false }) ?? []) {
       await pipe.write((chunk as Buffer).toString('latin1'), disconnected);
+    }
   } catch {
     // The client or the process has gone. Unread input would keep the exit code from reaching the client.
     stdin?.resume();

@@ -41,8 +41,9 @@ export class VolumeStore implements AsyncDisposable {
       const path = join(this.#folder, name);
       try {
         const file = JSON.parse(await readFile(path, 'utf8')) as VolumeFile;
-        if (file.version !== version)
+        if (file.version !== version) {
           throw new Error(`it has the format ${file.version}, and this Wherry reads ${version}`);
+        }
         for (const [inner, entry] of file.entries) this.get(file.key).set(inner, entry);
       } catch (error) {
         throw new InputFileError(
@@ -78,6 +79,7 @@ export class VolumeStore implements AsyncDisposable {
     await this.#save();
   }
 
+  /** Marks a volume as changed. Only one save is planned or running at a time. */
   #note(key: string): void {
     if (!this.#isOpen) return;
     this.#changed.add(key);
@@ -93,16 +95,19 @@ export class VolumeStore implements AsyncDisposable {
 
   /** The log of a cluster is silent by default, and nobody may miss this failure. */
   #warn({ message }: Error): void {
-    if (!this.#hasWarned)
+    if (!this.#hasWarned) {
       process.emitWarning(`cannot save the volumes in ${this.#folder}, and will try again: ${message}`);
+    }
     this.#hasWarned = true;
   }
 
   async #save(): Promise<void> {
+    if (this.#folder === undefined) return;
     for (const key of Array.from(this.#changed)) {
       this.#changed.delete(key);
       // A key contains text of users, so it is no part of the path.
-      const path = join(this.#folder!, `${createHash('sha256').update(key).digest('hex').slice(0, 32)}.json`);
+      const name = createHash('sha256').update(key).digest('hex').slice(0, 32);
+      const path = join(this.#folder, `${name}.json`);
       const volume = this.#volumes.get(key);
       try {
         if (volume === undefined) await rm(path, { force: true });

@@ -8,6 +8,7 @@ import {
   nodes,
   persistentVolumeClaims,
   pods,
+  readyCondition,
   serviceAccounts,
   storageClasses,
   type PodSpec,
@@ -78,7 +79,7 @@ test('a node without heartbeats becomes Unknown after 40 s, and its pods are del
   await cluster.waitFor(pods, { name: 'left', namespace }, (pod) => pod !== undefined && isPodReady(pod));
   const ready = async (): Promise<(string | undefined)[]> => {
     const { items } = await cluster.client.resource(nodes).list();
-    return items.map(({ status }) => getCondition(status?.conditions, 'Ready')?.status);
+    return items.map((node) => readyCondition(node)?.status);
   };
   await cluster.clock.advance('30d');
   expect(await ready()).toEqual(['True', 'True']);

@@ -9,15 +9,15 @@ import { files } from '../../node/fs.ts';
 
 /** Returns the words that may stand at the end of a line. The terminal keeps those that match. */
 export async function complete(line: string, cwd: string, programs: readonly string[]): Promise<readonly string[]> {
-  const words = line
-    .split(/[|;&(]/)
-    .at(-1)!
-    .trimStart()
-    .split(/ +/);
-  const typed = words.pop()!;
-  if (words.length === 0 && !typed.includes('/')) return programs;
-  const isKubectl = ['kubectl', 'wherry', 'k'].includes(words.shift()!);
-  return (isKubectl && (await completeKubectl(words, typed))) || completePath(typed, cwd);
+  const lastCommand = line.replace(/^.*[|;&(]/s, '').trimStart();
+  const typed = lastCommand.slice(lastCommand.lastIndexOf(' ') + 1);
+  const [program, ...args] = lastCommand.split(/ +/).slice(0, -1);
+  if (program === undefined && !typed.includes('/')) return programs;
+  if (program === 'kubectl' || program === 'wherry' || program === 'k') {
+    const words = await completeKubectl(args, typed);
+    if (words) return words;
+  }
+  return completePath(typed, cwd);
 }
 
 function completePath(typed: string, cwd: string): string[] {
@@ -34,6 +34,7 @@ function completePath(typed: string, cwd: string): string[] {
 /** @returns undefined for the place of a file */
 async function completeKubectl(words: readonly string[], typed: string): Promise<readonly string[] | undefined> {
   let command: CommandSpec | undefined;
+  // The flag whose value comes next.
   let flag: string | undefined;
   const operands: string[] = [];
   const flags = () => ({ ...globalFlags, ...command?.flags });
@@ -51,14 +52,16 @@ async function completeKubectl(words: readonly string[], typed: string): Promise
   if (flag === '-n' || flag === '--namespace') return namesOf('namespaces');
   if (flag !== undefined || /^[<>]/.test(words.at(-1) ?? '')) return undefined;
   if (typed.startsWith('-')) return completionFlags(flags());
-  if (command === undefined || command.subcommands)
+  if (command === undefined || command.subcommands) {
     return (command?.subcommands ?? apiCommands).map(({ name }) => name);
+  }
   const [type = '', name] = typed.split('/');
   if (name !== undefined) return (await namesOf(type)).map((one) => `${type}/${one}`);
   if (['logs', 'exec', 'attach', 'port-forward', 'debug'].includes(command.name)) return namesOf('pods');
   if (['cordon', 'uncordon', 'drain'].includes(command.name)) return namesOf('nodes');
   if (operands[0] !== undefined) return namesOf(operands[0]);
-  return (await ask('api-resources', '-o=name', '--verbs=get')).map((one) => one.split('.')[0]!);
+  const resources = await ask('api-resources', '-o=name', '--verbs=get');
+  return resources.map((withGroup) => withGroup.replace(/\..*/, ''));
 }
 
 /** Returns the words that a command prints. A failed command offers none. */

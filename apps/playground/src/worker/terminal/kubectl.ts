@@ -19,10 +19,14 @@ export function createKubectl(size: { columns: number; rows: number }, now: () =
     const setRawMode = (isRaw: boolean): void => {
       if (process.signal.aborted) return;
       input.isRaw = isRaw;
-      process.signal.addEventListener('abort', () => (input.isRaw = false));
+      process.signal.addEventListener('abort', () => {
+        input.isRaw = false;
+      });
     };
     const stdout = outputOf((bytes) => process.print(bytes), stop);
-    const stderr = outputOf(async (bytes) => interrupted.signal.aborted || process.printError(bytes), stop);
+    const stderr = outputOf(async (bytes) => {
+      if (!interrupted.signal.aborted) await process.printError(bytes);
+    }, stop);
     const code = await runProgram(process.args.map(fromBytes), apiCommands, {
       stdin: Object.assign(stdin, { isTTY: input.isTerminal === true, setRawMode }),
       stdout: Object.assign(stdout, process.file(1).isTerminal ? { isTTY: true, ...size } : {}),

@@ -22,11 +22,15 @@ curl reaches NodePorts on localhost, and the ports of
 /** Returns the programs that belong to the page. */
 export function createPagePrograms(page: PageApi): Record<string, Program> {
   const edit = forOneFile(async (path) => {
-    const text = await page.edit(basename(path), existsSync(path) ? await readTextFile(path) : '');
+    const oldText = existsSync(path) ? await readTextFile(path) : '';
+    const text = await page.edit(basename(path), oldText);
     if (text !== undefined) writeFileSync(path, text);
   });
   return {
-    ...Object.fromEntries(['edit', 'vi', 'vim', 'nano'].map((name) => [name, edit])),
+    edit,
+    vi: edit,
+    vim: edit,
+    nano: edit,
     share: forOneFile(async (path) => page.share(await readTextFile(path))),
     help: (process) => process.print(help).then(() => 0),
   };
@@ -35,8 +39,9 @@ export function createPagePrograms(page: PageApi): Record<string, Program> {
 function forOneFile(run: (path: string) => Promise<void>): Program {
   return async (process) => {
     try {
-      if (process.args.length !== 1) throw new Error('give the name of one file');
-      await run(fromBytes(resolvePath(process.cwd, process.args[0]!)));
+      const [name, ...others] = process.args;
+      if (name === undefined || others.length > 0) throw new Error('give the name of one file');
+      await run(fromBytes(resolvePath(process.cwd, name)));
       return 0;
     } catch (error) {
       await process.printError(toBytes(`error: ${fileErrorReason(error)}\n`));

@@ -30,9 +30,10 @@ const network: Network = {
   connect(address, port) {
     if (!isLocal(address)) return 'outside';
     const server = findServer(address, port);
-    const ends = socketPair();
-    server?.accept(ends[1]);
-    return server ? ends[0] : 'refused';
+    if (!server) return 'refused';
+    const [near, far] = socketPair();
+    server.accept(far);
+    return near;
   },
 };
 
@@ -72,8 +73,12 @@ export class Terminal {
     Object.assign(this.#size, { columns, rows });
   }
 
-  async #showScreen(page: PageApi): Promise<never> {
-    for (;;) await page.print(Buffer.from((await this.#screen.read(never))!, 'latin1'));
+  async #showScreen(page: PageApi): Promise<void> {
+    for (;;) {
+      const bytes = await this.#screen.read(never);
+      if (bytes === undefined) return;
+      await page.print(Buffer.from(bytes, 'latin1'));
+    }
   }
 
   async #runShells(names: readonly string[]): Promise<never> {
@@ -106,7 +111,9 @@ export class Terminal {
       onNotSimulated(what, kind) {
         const note =
           kind === 'network' ? 'This terminal reaches only localhost. Type help for more.' : notSimulated(what);
-        noted = stderr.write(`${note}\r\n`, never).then(() => (noted = undefined));
+        noted = stderr.write(`${note}\r\n`, never).then(() => {
+          noted = undefined;
+        });
       },
     });
     if (typeof process === 'string') throw new Error(process);

@@ -107,7 +107,7 @@ export async function startClusterWith(options: ClusterOptions, parts: ClusterPa
   const faults: ClusterFaults = new ClusterFaults((kind) => server.serves(kind));
   const network = options.sockets === false ? new MemoryNetwork() : undefined;
   const nodeServer = options.realistic ? resources.use(new NodeServer(clock)) : undefined;
-  if (network) await nodeServer?.listenInMemory(network);
+  if (network) nodeServer?.listenInMemory(network);
   else await nodeServer?.listen(credentials);
   const serverContext = { credentials, storage, tokenFile, log, clock, faults, nodeServer, network };
   const server = await startServer(options, serverContext);

@@ -118,7 +118,7 @@ export class SimulatedNetwork {
     if (isLoopback(packet.to)) return from?.accept(packet.to, port, packet.to) ?? 'refused';
     let [to] = this.#at(packet.to);
     let result: Connection = failure ?? (this.#isSystem(packet.to) ? 'unknown' : 'refused');
-    // Of the pods that share an address, the first one with an open port receives the connection.
+    // If several pods share an address, the first one with an open port receives the connection.
     for (const sandbox of this.#at(packet.to)) {
       if (failure || result !== 'refused') break;
       to = sandbox;

@@ -2,7 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellWord } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
-import { failOnProblems, multiHostConflict } from '../../checks/host-checks.ts';
+import { multiHostConflict } from '../../checks/host-checks.ts';
 import { daemonNames } from '../../config/extra-args.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import { hasUpServices, upServiceFolder } from '../../daemons/service-files.ts';
@@ -91,8 +91,7 @@ export interface DownOptions {
 export async function down(options: DownOptions): Promise<void> {
   requireRootOnLinux('down');
   const paths = clusterPaths(options.home);
-  const conflict = multiHostConflict(readJoinedHost(paths));
-  if (conflict !== undefined) failOnProblems([conflict]);
+  requireHostOfUp(paths);
   using _lock = await lockHost(paths);
   const progress = new Progress();
   const step = progress.step.bind(progress);

@@ -14,28 +14,32 @@ interface Manifest extends Partial<Record<(typeof lists)[number], Record<string,
   readonly workspaces?: readonly string[];
 }
 
-/** Code that no host runs. The playground is built in a full installation. */
-const developmentCode = /\.(test|test-support)\.ts$|\/testing\/|^test\/|^apps\/playground\//;
+/** Code that no host runs. The playground and the site are built in a full installation. */
+const developmentCode = /\.(test|test-support)\.ts$|\/testing\/|^apps\/(playground|site)\//;
 const workspaceImport = /(?:from |import |import\(|resolve\(|require\()['`](@wherry\/[\w-]+)/g;
 
+const harness = 'test/harness';
 const root = manifestOf('');
 const patterns = (root.workspaces ?? []).map((pattern) => `${pattern}/package.json`);
 const folders = globSync(patterns, { cwd: checkoutRoot }).map(dirname);
 const names = folders.map((folder) => manifestOf(folder).name);
 const lock = JSON.parse(read('package-lock.json')) as { packages: Record<string, Manifest> };
 
+const appsAndPackages = folders.filter((folder) => folder !== harness);
+
+test.each(appsAndPackages)('%s declares the workspaces that it imports', (folder) => {
+  const manifest = manifestOf(folder);
+  const undeclared = sourcesOf(folder).flatMap((file) => {
+    const declared = [manifest.name, ...Object.keys(manifest.dependencies ?? {})];
+    if (developmentCode.test(file)) declared.push(...Object.keys(manifest.devDependencies ?? {}));
+    const imported = [...read(file).matchAll(workspaceImport)].flatMap((match) => match.slice(1));
+    return imported.filter((name) => !declared.includes(name)).map((name) => `${file} imports ${name}`);
+  });
+  expect(undeclared).toEqual([]);
+});
+
 describe.each(folders)('%s', (folder) => {
   const manifest = manifestOf(folder);
-
-  test('declares the workspaces that it imports, as dependencies if a host needs them', () => {
-    const undeclared = sourcesOf(folder).flatMap((file) => {
-      const declared = [manifest.name, ...Object.keys(manifest.dependencies ?? {})];
-      if (developmentCode.test(file)) declared.push(...Object.keys(manifest.devDependencies ?? {}));
-      const imported = [...read(file).matchAll(workspaceImport)].flatMap((match) => match.slice(1));
-      return imported.filter((name) => !declared.includes(name)).map((name) => `${file} imports ${name}`);
-    });
-    expect(undeclared).toEqual([]);
-  });
 
   test('is private, and leaves the version to the package.json of the root', () => {
     expect(manifest.private).toBe(true);
@@ -51,9 +55,11 @@ test('the published package.json names no workspace as a dependency', () => {
   expect(workspacesIn(root)).toEqual([]);
 });
 
-test('the harness adds no package to an installation with --omit=dev', () => {
-  expect(folders).toContain('test/harness');
-  expect(manifestOf('test/harness').dependencies).toBeUndefined();
+// `npm ci --omit=dev --workspace=NAME` follows even the devDependencies between workspaces. Through the harness, the
+// image of examples/csi-loop would get the packages of all daemons.
+test('the harness declares no dependencies', () => {
+  expect(folders).toContain(harness);
+  expect(lists.filter((list) => list in manifestOf(harness))).toEqual([]);
 });
 
 // `npm ci` accepts a lock file that lacks a dependency, if another workspace has the same one.

@@ -33,7 +33,10 @@ export interface LinkWait {
   readonly signal?: AbortSignal;
 }
 
-/** Waits for an address whose link is late, as after a power cut. Returns at once if no link is late. */
+/**
+ * Waits for an address whose interface is still coming up, as after a power cut. Returns at once if there is no such
+ * interface.
+ */
 export async function waitForLink(
   wanted: WantedAddress,
   { onWait, timeoutMs = 30_000, signal }: LinkWait,
@@ -59,24 +62,32 @@ export async function readAddressState(wanted: WantedAddress): Promise<AddressSt
 
 export function addressState(wanted: WantedAddress, links: readonly LinkFacts[], defaultDevice?: string): AddressState {
   const own = links.filter(({ ifname }) => !virtualInterfaces.test(ifname) && !guestBridges.test(ifname));
-  const holders = (typeof wanted === 'string' ? links : own).flatMap((link) => {
+  const candidates = typeof wanted === 'string' ? links : own;
+  const holders = candidates.flatMap((link) => {
     const found = (link.addr_info ?? []).filter(
       ({ local, scope }) => local === wanted || (scope === 'global' && familyOf(local) === wanted),
     );
+    if (found.length === 0) return [];
     const unchecked = found.every(({ tentative }) => tentative)
       ? `the address of ${link.ifname} is tentative`
       : undefined;
-    return found.length === 0 ? [] : [{ name: link.ifname, delay: linkProblem(link) ?? unchecked }];
+    return [{ name: link.ifname, delay: linkProblem(link) ?? unchecked }];
   });
   const ready = holders.find(({ delay }) => delay === undefined);
   const best = holders.find(({ name }) => name === defaultDevice) ?? ready ?? holders[0];
   if (best !== undefined) return { isAssigned: true, isUsable: ready !== undefined, delay: best.delay };
-  // With DHCP, the address comes only after the carrier.
-  const enabled = own.filter(({ flags }) => flags.includes('UP'));
+  return { isAssigned: false, isUsable: false, delay: reasonToExpectAddress(own) };
+}
+
+/** Returns a sign that an interface may still get an address. With DHCP, the address comes only after the carrier. */
+function reasonToExpectAddress(links: readonly LinkFacts[]): string | undefined {
+  const enabled = links.filter(({ flags }) => flags.includes('UP'));
   const empty = enabled.filter((link) => !link.addr_info?.some(({ scope }) => scope === 'global'));
-  const unconfigured = empty.length === enabled.length ? empty.map(({ ifname }) => `${ifname} has no address`) : [];
-  const [delay] = [...empty.flatMap((link) => linkProblem(link) ?? []), ...unconfigured];
-  return { isAssigned: false, isUsable: false, delay };
+  const problem = empty.map(linkProblem).find((text) => text !== undefined);
+  if (problem !== undefined) return problem;
+  const [first] = empty;
+  if (first === undefined || empty.length < enabled.length) return undefined;
+  return `${first.ifname} has no address`;
 }
 
 function linkProblem({ ifname, flags }: LinkFacts): string | undefined {

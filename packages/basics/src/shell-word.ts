@@ -20,7 +20,8 @@ export function shellWord(text: string): string {
     .slice(0, end)
     .replaceAll('\0', '\uFFFD')
     .replaceAll(/^-|[^\w ,./:=-]/gu, octalEscapes);
-  return `"$(printf '${format}')"${end < text.length ? `'${text.slice(end)}'` : ''}`;
+  const lineBreaks = end < text.length ? `'${text.slice(end)}'` : '';
+  return `"$(printf '${format}')"${lineBreaks}`;
 }
 
 function octalEscapes(character: string): string {

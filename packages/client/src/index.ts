@@ -77,7 +77,8 @@ export type {
   UpgradeOptions,
 } from './rest/request.ts';
 export { readClusterUid, readMetadata, readStoreIdentity } from './rest/cluster-uid.ts';
-export { RestClient, type RestClientOptions, type AskOtherServers, type ServerReader } from './rest/rest-client.ts';
+export { RestClient, type RestClientOptions } from './rest/rest-client.ts';
+export type { AskOtherServers, ServerReader } from './rest/verify-server.ts';
 export {
   ConnectionError,
   type Transport,

@@ -35,7 +35,8 @@ export function* manifestDocuments(text: string, invalid: (reason: string) => Er
 /** Objects can be created in the ascending order of this number. */
 export function creationRank(kind = ''): number {
   const first = firstKinds.indexOf(kind);
-  return first >= 0 ? first - firstKinds.length : lastKinds.includes(kind) ? 1 : 0;
+  if (first >= 0) return first - firstKinds.length;
+  return lastKinds.includes(kind) ? 1 : 0;
 }
 
 function parseIfJson(text: string): unknown {

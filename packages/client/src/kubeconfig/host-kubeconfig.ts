@@ -9,6 +9,7 @@ export function loadHostKubeconfig(options: KubeconfigOptions): LoadedKubeconfig
     if (!options.path) throw cause;
     // Further lines quote the file, which has a private key.
     const [reason = ''] = (cause as Error).message.split('\n');
-    throw new Error(`${reason.includes(options.path) ? '' : `${options.path}: `}${reason}; ${damagedFileRemedy}`);
+    const problem = reason.includes(options.path) ? reason : `${options.path}: ${reason}`;
+    throw new Error(`${problem}; ${damagedFileRemedy}`);
   }
 }

@@ -1,5 +1,5 @@
 import { type KubeList, type KubeObject, StatusError, type StoreIdentity } from '@wherry/apimachinery';
-import type { ServerReader } from './rest-client.ts';
+import type { ServerReader } from './verify-server.ts';
 
 /**
  * Returns the identity of a server's cluster: the uid of the namespace kube-system, which nobody can delete and a

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseRoundedJson, stringifyRoundedJson, type KubeObject } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import { tracing } from '@wherry/basics';
@@ -17,19 +16,18 @@ import type {
   UpgradeOptions,
 } from './request.ts';
 import { ResourceClient } from './resource-client.ts';
-import { defaultLiveness } from '../transport/http2-transport.ts';
 import { readableBody } from '../transport/readable-body.ts';
-import { responseError } from '../transport/response-error.ts';
 import { ServerPool, type Connect } from '../transport/server-pool.ts';
 import {
   ConnectionError,
-  incompleteResponse,
-  toConnectionError,
   type Transport,
   type TransportRequest,
   type TransportResponse,
 } from '../transport/transport.ts';
 import type { Upgraded } from '../transport/upgrade.ts';
+import { readBody, retryAfterDelay, retryAfterSeconds, toResponseError } from './response.ts';
+import { baseUrl, parseServer, pathOnServer } from './server-url.ts';
+import { withVerification, type VerifyServer } from './verify-server.ts';
 
 export interface RestClientOptions {
   /** Called for each response. `code` is 0 for a request without a response, `host` is that of the server. */
@@ -42,22 +40,10 @@ export interface RestClientOptions {
    * Called for each new connection, before any other request uses it. If it rejects, the server counts as unreachable.
    * @param get reads a path through the new connection
    */
-  readonly verifyServer?:
-    | ((get: ServerReader, server: string, askOthers: AskOtherServers) => Promise<void>)
-    | undefined;
+  readonly verifyServer?: VerifyServer | undefined;
 }
 
-/** Returns the parsed response of one server. @throws {StatusError | ConnectionError} */
-export type ServerReader = <T>(path: string, query?: Query) => Promise<T>;
-
-/** Reads from each of the client's other servers. Returns the results of those that have answered. */
-export type AskOtherServers = <T>(read: (get: ServerReader) => Promise<T>) => Promise<T[]>;
-
-const otherServerTiming = { connectTimeoutMs: 3_000, liveness: defaultLiveness };
 const requestTimeoutMs = 60_000;
-const verificationTimeoutMs = 10_000;
-const maxRetriesAfterDelay = 5;
-const maxRetryAfterSeconds = 30;
 const maxConnectionRetries = 2;
 
 /**
@@ -220,53 +206,17 @@ export class RestClient implements RequestSender, AsyncDisposable {
   #prepareIdentity(config: ClientConfig): Connect {
     const { connect: ownConnect } = config;
     if (ownConnect !== undefined) return this.#verifying(async () => ownConnect());
-    const tls = (this.#tls = tlsIdentity(config));
+    const tls = tlsIdentity(config);
+    this.#tls = tls;
     return this.#verifying((server, timing) => connect(server, tls, timing));
   }
 
   #verifying(open: Connect): Connect {
-    return async (server, timing) => {
-      const transport = await open(server, timing);
-      const askOthers: AskOtherServers = (read) => this.#askOthers(server, open, read);
-      try {
-        await this.#verifyServer?.(this.#readerOf(transport, server), baseUrl(server), askOthers);
-        return transport;
-      } catch (cause) {
-        transport.close();
-        // The callers must not take a status such as NotFound for the response to their own request.
-        throw new ConnectionError(server.origin, `${server.origin}: ${(cause as Error).message}`, {
-          sent: false,
-          cause,
-        });
-      }
-    };
-  }
-
-  async #askOthers<T>(except: URL, open: Connect, read: (get: ServerReader) => Promise<T>): Promise<T[]> {
-    const others = this.#pool.servers.filter(({ href }) => href !== except.href);
-    const results = await Promise.allSettled(
-      others.map(async (server) => {
-        const transport = await open(server, otherServerTiming);
-        return await read(this.#readerOf(transport, server)).finally(() => transport.close());
-      }),
-    );
-    return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
-  }
-
-  #readerOf(transport: Transport, server: URL): ServerReader {
-    return async <T>(path: string, query?: Query): Promise<T> => {
-      const headers = { ...(await this.#credentials.headers()), accept: 'application/json' };
-      const signal = AbortSignal.timeout(verificationTimeoutMs);
-      const response = await transport.request({
-        method: 'GET',
-        path: pathOnServer(server, path, query),
-        headers,
-        signal,
-      });
-      const body = await readBody(response, signal);
-      if (response.status >= 400) throw toResponseError(response, body);
-      return parseRoundedJson(body.toString('utf8')) as T;
-    };
+    return withVerification(open, {
+      verify: this.#verifyServer,
+      credentials: this.#credentials,
+      servers: () => this.#pool.servers,
+    });
   }
 
   /** Opens a separate connection to the current server, or to the next one if the current server is unreachable. */
@@ -312,9 +262,11 @@ export class RestClient implements RequestSender, AsyncDisposable {
           observe(0);
           if (!transport.usable || !error.sent) this.#pool.discard(transport);
           const canRepeat = !error.sent || ['GET', 'HEAD', 'OPTIONS'].includes(request.method);
-          if (!canRepeat || lostConnections++ >= maxConnectionRetries) throw error;
+          if (!canRepeat || lostConnections >= maxConnectionRetries) throw error;
+          lostConnections++;
         } else {
-          if (retryAfterSeconds(error, [503]) === undefined || otherServers-- === 0) throw error;
+          if (retryAfterSeconds(error, [503]) === undefined || otherServers === 0) throw error;
+          otherServers--;
           this.#pool.discard(transport);
         }
       }
@@ -337,89 +289,8 @@ function sendInSpan(transport: Transport, server: URL, request: TransportRequest
   );
 }
 
-/** Returns a URL without the trailing slash that the URL class adds if there is no path. */
-function baseUrl({ href, pathname }: URL): string {
-  return pathname === '/' ? href.slice(0, -1) : href;
-}
-
-function parseServer(text: string): URL {
-  const url = URL.canParse(text)
-    ? new URL(text)
-    : URL.canParse(`https://${text}`)
-      ? new URL(`https://${text}`)
-      : undefined;
-  if (url === undefined || (url.protocol !== 'https:' && url.protocol !== 'http:')) {
-    throw new Error(`server ${JSON.stringify(text)} is not an http or https URL`);
-  }
-  return url;
-}
-
-/**
- * Returns the path and query of a request, below the path of the server's URL. The URLs of servers behind a reverse
- * proxy can have a path.
- */
-function pathOnServer(server: URL, path: string, query: Query | undefined): string {
-  const base = server.pathname === '/' ? path : server.pathname.replace(/\/$/, '') + path;
-  const pairs = new URLSearchParams();
-  for (const [key, value] of Object.entries(query ?? {})) {
-    if (typeof value === 'string') pairs.append(key, value);
-    else for (const item of value ?? []) pairs.append(key, item);
-  }
-  const text = pairs.toString();
-  if (text === '') return base;
-  return base + (base.includes('?') ? '&' : '?') + text;
-}
-
 function encodeBody(body: unknown): Buffer | undefined {
   if (body === undefined) return undefined;
   if (Buffer.isBuffer(body)) return body;
   return Buffer.from(typeof body === 'string' ? body : stringifyRoundedJson(body));
-}
-
-async function readBody(response: TransportResponse, signal: AbortSignal): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  try {
-    // `for await` would fail for an HTTP/2 stream that the server has closed before its last bytes were read.
-    await new Promise<void>((resolve, reject) => {
-      if (response.body.destroyed) return reject(response.body.errored ?? new Error('closed before it was read'));
-      response.body.on('data', (chunk: Buffer) => chunks.push(chunk));
-      response.body.once('end', resolve);
-      response.body.once('error', reject);
-      response.body.once('close', () => reject(new Error('closed before its end')));
-    });
-  } catch (error) {
-    if (signal.aborted) throw signal.reason;
-    throw toConnectionError('connection lost while reading the answer', error, true);
-  }
-  if (signal.aborted) throw signal.reason;
-  if (!response.complete()) throw incompleteResponse();
-  return chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks);
-}
-
-function toResponseError(response: TransportResponse, body: Buffer): Error {
-  const header = response.headers['retry-after'];
-  const seconds = header === undefined ? Number.NaN : Number(header);
-  return responseError(response.status, body, Number.isFinite(seconds) ? seconds : undefined);
-}
-
-/**
- * Retries after a 429 or 503 response with Retry-After. The server has not processed such a request, so a retry is
- * safe.
- */
-async function retryAfterDelay<R>(signal: AbortSignal, attempt: () => Promise<R>): Promise<R> {
-  for (let tries = 0; ; tries++) {
-    try {
-      return await attempt();
-    } catch (error) {
-      const seconds = retryAfterSeconds(error, [429, 503]);
-      if (seconds === undefined || tries >= maxRetriesAfterDelay || signal.aborted) throw error;
-      await sleep(Math.min(seconds, maxRetryAfterSeconds) * 1000, undefined, { signal });
-    }
-  }
-}
-
-function retryAfterSeconds(error: unknown, codes: readonly number[]): number | undefined {
-  const status = (error as { status?: { code?: number; details?: { retryAfterSeconds?: number } } }).status;
-  if (status?.code === undefined || !codes.includes(status.code)) return undefined;
-  return status.details?.retryAfterSeconds;
 }

@@ -35,7 +35,8 @@ export class MemoryServer {
       throw new ConnectionError(origin, `${origin} is not running`, { code: 'ECONNREFUSED', sent: false });
     const connection = new MemoryConnection(this.#handler);
     this.#connections.add(connection);
-    return connection.once('close', () => this.#connections.delete(connection));
+    connection.once('close', () => this.#connections.delete(connection));
+    return connection;
   }
 
   /** Stops listening, and breaks all connections. */
@@ -72,7 +73,9 @@ class MemoryConnection extends EventEmitter implements Transport {
       if (!this.usable) this.retire();
     });
     // Without a turn of the event loop, a client that repeats its request would keep all timers from running.
-    setImmediate(() => response.destroyed || this.#handler(response.req, response as unknown as ServerResponse));
+    setImmediate(() => {
+      if (!response.destroyed) this.#handler(response.req, response as unknown as ServerResponse);
+    });
     const head = await response.head;
     signal?.throwIfAborted();
     if (head === undefined) throw incompleteResponse();
@@ -86,7 +89,8 @@ class MemoryConnection extends EventEmitter implements Transport {
 
   close(): void {
     if (this.ended) return;
-    [this.usable, this.ended] = [false, true];
+    this.usable = false;
+    this.ended = true;
     for (const response of this.#responses) response.destroy();
     this.emit('close');
   }
@@ -115,13 +119,16 @@ class MemoryResponse extends Writable {
   constructor(request: IncomingMessage) {
     super();
     this.req = request;
-    this.#body.once('close', () => this.#isComplete || this.destroy());
+    this.#body.once('close', () => {
+      if (!this.#isComplete) this.destroy();
+    });
     // A reader that comes after an error finds it in the stream. Without a listener, the error would end the process.
     this.#body.on('error', () => undefined);
   }
 
   writeHead(status: number, headers: OutgoingHttpHeaders = {}): this {
-    [this.statusCode, this.headersSent] = [status, true];
+    this.statusCode = status;
+    this.headersSent = true;
     this.#head.resolve({ status, headers: joinHeaders(headers), body: this.#body, complete: () => this.#isComplete });
     return this;
   }

@@ -60,7 +60,40 @@ export function createSchedulerInformers(
     informer.addHandler(handler);
     return informer;
   };
-  /** Creates an informer for objects that plugins read, but whose changes do not retry pods. */
+  const podInformer = follow(pods, podHandler(scheduler), activePods);
+  const informers = [
+    follow(nodes, {
+      onAdd: (node) => scheduler.changes.setNode(undefined, node),
+      onUpdate: (old, node) => scheduler.changes.setNode(old, node),
+      onDelete: (node) => scheduler.changes.removeNode(node),
+    }),
+    podInformer,
+    ...informersForPlugins(follow, scheduler),
+    ...(storage?.informers ?? []),
+  ];
+  storage?.onChange((claim) => scheduler.changes.storageChanged(claim));
+  return {
+    get hasSynced() {
+      return informers.every((informer) => informer.hasSynced);
+    },
+    catchUp: (signal) => catchUp(client, podInformer, log, signal),
+    async run(signal) {
+      await Promise.all(informers.map((informer) => informer.run(signal)));
+    },
+    async waitForSync(signal) {
+      await Promise.all(informers.map((informer) => informer.waitForSync(signal)));
+    },
+  };
+}
+
+type Follow = <T extends KubeObject>(
+  resource: Resource<T>,
+  handler: Handler<T>,
+  options: InformerOptions<T>,
+) => Informer<T>;
+
+/** Creates the informers for objects that plugins read, but whose changes do not retry pods. */
+function informersForPlugins(follow: Follow, { state }: Scheduler) {
   const keep = <T extends KubeObject>(
     resource: Resource<T>,
     set: (object: T) => void,
@@ -68,8 +101,6 @@ export function createSchedulerInformers(
     options: InformerOptions<T> = {},
   ): Informer<T> =>
     follow(resource, { onAdd: set, onUpdate: (_old, object) => set(object), onDelete: remove }, options);
-
-  const { state } = scheduler;
   const { workloads } = state;
   const keepController = <T extends WorkloadController>(resource: Resource<T>): Informer<T> =>
     keep(
@@ -78,14 +109,7 @@ export function createSchedulerInformers(
       (controller) => workloads.removeController(controller),
       { transform: onlySelector },
     );
-  const podInformer = follow(pods, podHandler(scheduler), activePods);
-  const informers = [
-    follow(nodes, {
-      onAdd: (node) => scheduler.setNode(undefined, node),
-      onUpdate: (old, node) => scheduler.setNode(old, node),
-      onDelete: (node) => scheduler.removeNode(node),
-    }),
-    podInformer,
+  return [
     keep(
       namespaces,
       ({ metadata }) => state.namespaces.set(metadata.name, metadata.labels),
@@ -104,28 +128,14 @@ export function createSchedulerInformers(
     keepController(replicaSets),
     keepController(replicationControllers),
     keepController(statefulSets),
-    ...(storage?.informers ?? []),
   ];
-  storage?.onChange((claim) => scheduler.storageChanged(claim));
-  return {
-    get hasSynced() {
-      return informers.every((informer) => informer.hasSynced);
-    },
-    catchUp: (signal) => catchUp(client, podInformer, log, signal),
-    async run(signal) {
-      await Promise.all(informers.map((informer) => informer.run(signal)));
-    },
-    async waitForSync(signal) {
-      await Promise.all(informers.map((informer) => informer.waitForSync(signal)));
-    },
-  };
 }
 
 function podHandler(scheduler: Scheduler): Handler<Pod> {
   return {
-    onAdd: (pod) => scheduler.setPod(undefined, pod),
-    onUpdate: (old, pod) => scheduler.setPod(old, pod),
-    onDelete: (pod) => scheduler.removePod(pod),
+    onAdd: (pod) => scheduler.changes.setPod(undefined, pod),
+    onUpdate: (old, pod) => scheduler.changes.setPod(old, pod),
+    onDelete: (pod) => scheduler.changes.removePod(pod),
   };
 }
 

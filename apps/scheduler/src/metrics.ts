@@ -58,17 +58,7 @@ export function createSchedulerMetrics(
     buckets: Array.from({ length: 20 }, (_, i) => 0.01 * 2 ** i),
     registers,
   });
-  const preemptions = new Counter({
-    name: 'scheduler_preemption_attempts_total',
-    help: 'Total preemption attempts in the cluster till now.',
-    registers,
-  });
-  const victims = new Histogram({
-    name: 'scheduler_preemption_victims',
-    help: 'Number of selected preemption victims.',
-    buckets: [1, 2, 4, 8, 16, 32, 64],
-    registers,
-  });
+  const searchedVictims = registerPreemptionMetrics(registry);
   new Gauge({
     name: 'scheduler_pending_pods',
     help: 'Number of pending pods, by the queue type.',
@@ -88,9 +78,25 @@ export function createSchedulerMetrics(
       tries.observe(count);
       sli.observe({ attempts: count < maxAttemptsLabel ? String(count) : `${maxAttemptsLabel}+` }, seconds);
     },
-    searchedVictims(count) {
-      preemptions.inc();
-      if (count > 0) victims.observe(count);
-    },
+    searchedVictims,
+  };
+}
+
+function registerPreemptionMetrics(registry: Registry): SchedulerMetrics['searchedVictims'] {
+  const registers = [registry];
+  const preemptions = new Counter({
+    name: 'scheduler_preemption_attempts_total',
+    help: 'Total preemption attempts in the cluster till now.',
+    registers,
+  });
+  const victims = new Histogram({
+    name: 'scheduler_preemption_victims',
+    help: 'Number of selected preemption victims.',
+    buckets: [1, 2, 4, 8, 16, 32, 64],
+    registers,
+  });
+  return (count) => {
+    preemptions.inc();
+    if (count > 0) victims.observe(count);
   };
 }

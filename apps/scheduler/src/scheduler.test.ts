@@ -7,12 +7,12 @@ test('a pod that loses its node when revisions go back is scheduled again', asyn
   await using fixture = await startScheduler({}, '/');
   const { scheduler } = fixture;
   const node: Node = { metadata: { name: 'n' }, spec: {}, status: { allocatable: { pods: '1' } } };
-  scheduler.setNode(undefined, node);
+  scheduler.changes.setNode(undefined, node);
   const spec = { schedulerName: 'default-scheduler', containers: [] };
   const pod: Pod = { metadata: { name: 'web', namespace: 'default', uid: 'u' }, spec };
   const bound = { ...pod, spec: { ...spec, nodeName: await fixture.outcomeOf(pod) } };
-  scheduler.setPod(pod, bound);
+  scheduler.changes.setPod(pod, bound);
   expect([bound.spec.nodeName, scheduler.state.isAssumed('default/web')]).toEqual(['n', false]);
-  scheduler.setPod(bound, pod);
+  scheduler.changes.setPod(bound, pod);
   await eventually(() => scheduler.state.isAssumed('default/web'));
 });

@@ -1,16 +1,15 @@
 import { once } from 'node:events';
 import { isNotFound } from '@wherry/apimachinery';
-import { isPodBeingResized, isPodTerminal, type Node, type Pod } from '@wherry/api';
+import type { Pod } from '@wherry/api';
 import { tracing } from '@wherry/basics';
-import { keyOf, systemClock, type Clock, type EventRecorder, type Timer } from '@wherry/client';
+import { systemClock, type Clock, type EventRecorder, type Timer } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import { BindError, bindPod, prepareBinding } from './binding/binding-cycle.ts';
 import { staysUnconfirmed, type UnconfirmedBinding } from './binding/unconfirmed-binding.ts';
 import { ExternalCheckResults } from './external-check-results.ts';
-import { isSamePodSpec, nodeChanges, type ClusterEvent } from './framework/cluster-event.ts';
 import { ClusterState } from './state/cluster-state.ts';
 import { fitErrorMessage } from './framework/diagnosis.ts';
-import { createPodInfo, type PodInfo } from './state/pod-info.ts';
+import type { PodInfo } from './state/pod-info.ts';
 import type { Profile, Profiles } from './framework/profile.ts';
 import { schedulePod, type NodeFound, type NoNodeFound } from './framework/schedule-pod.ts';
 import { SchedulingQueue, type QueuedPod, type QueueTiming } from './framework/scheduling-queue.ts';
@@ -18,6 +17,7 @@ import type { SchedulerMetrics } from './metrics.ts';
 import { PodSlots } from './pod-slots.ts';
 import { evictVictims } from './binding/evict-victims.ts';
 import type { UnscheduledReason, SchedulerWriter } from './binding/scheduler-writer.ts';
+import { ClusterChanges } from './cluster-changes.ts';
 
 export interface SchedulerOptions {
   readonly profiles: Profiles;
@@ -57,6 +57,8 @@ interface PodAttempt {
 export class Scheduler {
   readonly state: ClusterState;
   readonly queue: SchedulingQueue;
+  /** The informers report their events here. */
+  readonly changes: ClusterChanges;
   readonly #options: SchedulerOptions;
   readonly #clock: Clock;
   readonly #writes = new Set<Promise<void>>();
@@ -75,6 +77,14 @@ export class Scheduler {
     this.#clock = options.clock ?? systemClock;
     this.state = options.state ?? new ClusterState();
     this.queue = new SchedulingQueue(options.profiles, options.queueTiming);
+    this.changes = new ClusterChanges({
+      state: this.state,
+      queue: this.queue,
+      profiles: options.profiles,
+      clock: this.#clock,
+      onQueueChanged: () => this.#kick(),
+      onPodSettled: (key, boundTo) => this.#endUnconfirmed(key, boundTo),
+    });
   }
 
   /**
@@ -113,90 +123,6 @@ export class Scheduler {
       this.#kick();
     };
     this.#flusher = this.#clock.after(flushPeriodMs, flush, { isPoll: true });
-  }
-
-  setNode(old: Node | undefined, node: Node): void {
-    const info = this.state.setNode(node);
-    if (old === undefined) return this.#wake({ type: 'node-added', node: info });
-    const changes = nodeChanges(old, node);
-    if (changes.size > 0) this.#wake({ type: 'node-updated', node: info, changes });
-  }
-  removeNode(node: Node): void {
-    const info = this.state.removeNode(node.metadata.name);
-    if (info !== undefined) this.#wake({ type: 'node-removed', node: info });
-  }
-
-  setPod(old: Pod | undefined, pod: Pod): void {
-    if (isPodTerminal(pod)) return this.removePod(pod);
-    const before = old?.metadata.uid === pod.metadata.uid ? old : undefined;
-    if (pod.spec.nodeName) return this.#setPlaced(before, pod, pod.spec.nodeName);
-    // A restore has undone the binding.
-    if (before?.spec.nodeName) this.removePod(before);
-    if (this.#options.profiles.of(pod) === undefined) return;
-    if (pod.metadata.deletionTimestamp !== undefined) return this.removePod(pod);
-    const info = createPodInfo(pod);
-    const nominated = pod.status?.nominatedNodeName;
-    // The scheduler knows its own nominations before they are written, so only changes of the field count.
-    const isChanged = before === undefined || before.status?.nominatedNodeName !== nominated;
-    this.#nominate(info, isChanged ? nominated : this.state.nominations.nodeOf(info.key));
-    const relevant = before === undefined || !isSamePodSpec(before, pod);
-    this.queue.update(info, relevant, this.#clock.monotonicMs());
-    this.#kick();
-  }
-
-  #setPlaced(old: Pod | undefined, pod: Pod, nodeName: string): void {
-    const key = keyOf(pod);
-    this.queue.delete(key);
-    this.#endUnconfirmed(key, nodeName);
-    const before = old?.spec.nodeName === nodeName ? old : undefined;
-    // Most changes only concern the status, which matters only during a resize.
-    const isResized = before !== undefined && (isPodBeingResized(before) || isPodBeingResized(pod));
-    if (before !== undefined && isSamePodSpec(before, pod) && !isResized) return this.state.setPodStatus(key, pod);
-    const info = createPodInfo(pod);
-    const isAssumed = this.state.isAssumed(key);
-    this.state.setPod(info, nodeName);
-    if (before === undefined) {
-      if (!isAssumed) this.#placed(info, nodeName);
-      this.state.nominations.delete(key);
-    } else if (isTerminating(pod) && !isTerminating(before)) this.#wake({ type: 'pod-terminating', terminating: info });
-    else {
-      // The pod may need fewer resources now, or have other labels.
-      this.#wake({ type: 'pod-freed', freed: createPodInfo(before) });
-      this.#wake({ type: 'pod-placed', placed: info });
-    }
-  }
-
-  removePod(pod: Pod): void {
-    const key = keyOf(pod);
-    this.queue.delete(key);
-    this.#endUnconfirmed(key, undefined);
-    const freed = this.state.removePod(key);
-    if (freed !== undefined) this.#wake({ type: 'pod-freed', freed });
-    if (this.state.nominations.nodeOf(key) !== undefined) this.#nominate(createPodInfo(pod), undefined);
-  }
-
-  /** Sets or removes the nominated node of a pod. */
-  #nominate(info: PodInfo, nodeName: string | undefined): void {
-    const { nominations } = this.state;
-    const before = nominations.nodeOf(info.key);
-    if (nodeName === undefined) nominations.delete(info.key);
-    else nominations.set(info, nodeName);
-    if (before !== undefined && before !== nodeName) this.#wake({ type: 'pod-freed', freed: info });
-  }
-
-  #placed(info: PodInfo, nodeName: string): void {
-    const nominated = this.state.nominations.nodeOf(info.key);
-    if (nominated !== undefined && nominated !== nodeName) this.#wake({ type: 'pod-freed', freed: info });
-    this.#wake({ type: 'pod-placed', placed: info });
-  }
-
-  storageChanged(claim: string | undefined): void {
-    this.#wake({ type: 'storage-changed', claim });
-  }
-
-  #wake(event: ClusterEvent): void {
-    this.queue.wake(event, this.#clock.monotonicMs());
-    this.#kick();
   }
 
   /** Runs the scheduling loop in the next turn of the event loop. Several calls before that turn run it only once. */
@@ -296,7 +222,7 @@ export class Scheduler {
     this.#options.metrics.decided((this.#clock.monotonicMs() - attempt.startMs) / 1000);
     this.#startIndex = (this.#startIndex + evaluatedNodes) % this.state.nodes.length;
     this.state.assume(info, node);
-    this.#placed(info, node);
+    this.changes.placed(info, node);
     for (const plugin of attempt.profile.reserve) plugin.reserve?.(info, node);
     this.#write(this.#inSpan(attempt, node, () => this.#bind(attempt, info, node)));
   }
@@ -314,7 +240,7 @@ export class Scheduler {
     if (postFilter !== undefined) metrics.searchedVictims(preemption?.victims.length ?? 0);
     log.debug({ pod: info.key, reason: message }, 'no node for pod');
     // This precedes `fail`, because the end of the pod's own nomination must not retry the pod.
-    if (preemption !== undefined || failure?.nominated === false) this.#nominate(info, preemption?.node);
+    if (preemption !== undefined || failure?.nominated === false) this.changes.nominate(info, preemption?.node);
     this.queue.fail(pod, diagnosis.plugins, nowMs);
     recorder.event(info.pod, 'Warning', 'FailedScheduling', message);
     const nominatedNodeName = preemption?.node ?? (failure?.nominated === false ? null : undefined);
@@ -371,7 +297,7 @@ export class Scheduler {
   #release(profile: Profile, info: PodInfo, nodeName: string): void {
     for (const plugin of profile.reserve.toReversed()) plugin.unreserve?.(info, nodeName);
     this.state.forget(info);
-    this.#wake({ type: 'pod-freed', freed: info });
+    this.changes.wake({ type: 'pod-freed', freed: info });
   }
 
   /** Ends the unconfirmed binding of a pod, if it has one. `boundTo` is the node that the pod really has. */
@@ -446,8 +372,4 @@ export class Scheduler {
     });
     this.#writes.add(done);
   }
-}
-
-function isTerminating(pod: Pod): boolean {
-  return pod.metadata.deletionTimestamp !== undefined;
 }

@@ -8,63 +8,190 @@ export interface Mutation {
   readonly edits: readonly Edit[];
 }
 
-const editIn = (folder: string) => (file: string, find: string, replace: string) => ({
-  file: `${folder}/src/${file}.ts`,
-  find,
-  replace,
-});
-const controllers = editIn('apps/controller-manager');
-const scheduler = editIn('apps/scheduler');
-const client = editIn('packages/client');
-const noWakeAfterRelist = controllers('runner/runner', 'this.#queue.addAfter(allKeys, relistDelayMs)', 'undefined');
+const controllers = 'apps/controller-manager/src';
+const scheduler = 'apps/scheduler/src';
+const client = 'packages/client/src';
+const noWakeAfterRelist = {
+  file: `${controllers}/runner/runner.ts`,
+  find: 'this.#queue.addAfter(allKeys, relistDelayMs)',
+  replace: 'undefined',
+};
 
-// biome-ignore format: one line for each edit
 export const mutations: readonly Mutation[] = [
   // Wherry has had these bugs.
-  mutation('replaced-owner-counts-as-changed', 'Deployment', noWakeAfterRelist,
-    client('informer/informer', 'delta.old.metadata.uid !== delta.object.metadata.uid', 'false')),
-  mutation('timeout-counts-as-failure', 'Job',
-    client('rest/unknown-outcome', 'error.code >= 500', 'error.code === 500')),
-  mutation('unconfirmed-creation-is-repeated', 'DaemonSet',
-    controllers('runner/execute', 'this.#unconfirmed.mayHaveCreated(step, now())', '')),
-  mutation('failed-status-repeats-the-job', 'CronJob',
-    controllers('cron-job/reconcile', 'latestUnrecordedTime(view, now);', 'undefined;')),
-  mutation('new-leader-starts-from-an-old-list', 'ReplicaSet',
-    controllers('runner/informers', 'startsWithNewest: true', 'startsWithNewest: false')),
-  mutation('unseen-deletion-wakes-nothing', 'Service', noWakeAfterRelist),
+  {
+    name: 'replaced-owner-counts-as-changed',
+    kinds: ['Deployment'],
+    edits: [
+      noWakeAfterRelist,
+      {
+        file: `${client}/informer/informer.ts`,
+        find: 'delta.old.metadata.uid !== delta.object.metadata.uid',
+        replace: 'false',
+      },
+    ],
+  },
+  {
+    name: 'timeout-counts-as-failure',
+    kinds: ['Job'],
+    edits: [{ file: `${client}/rest/unknown-outcome.ts`, find: 'error.code >= 500', replace: 'error.code === 500' }],
+  },
+  {
+    name: 'unconfirmed-creation-is-repeated',
+    kinds: ['DaemonSet'],
+    edits: [
+      { file: `${controllers}/runner/execute.ts`, find: 'this.#unconfirmed.mayHaveCreated(step, now())', replace: '' },
+    ],
+  },
+  {
+    name: 'failed-status-repeats-the-job',
+    kinds: ['CronJob'],
+    edits: [
+      { file: `${controllers}/cron-job/reconcile.ts`, find: 'latestUnrecordedTime(view, now);', replace: 'undefined;' },
+    ],
+  },
+  {
+    name: 'new-leader-starts-from-an-old-list',
+    kinds: ['ReplicaSet'],
+    edits: [
+      {
+        file: `${controllers}/runner/informers.ts`,
+        find: 'startsWithNewest: true',
+        replace: 'startsWithNewest: false',
+      },
+    ],
+  },
+  {
+    name: 'unseen-deletion-wakes-nothing',
+    kinds: ['Service'],
+    edits: [noWakeAfterRelist],
+  },
 
-  mutation('both-candidates-lead', 'ReplicaSet',
-    controllers('leader-election', 'lease: { namespace, name }', 'lease: { namespace, name: randomUUID() }')),
-  mutation('own-writes-are-not-awaited', 'Deployment Job',
-    controllers('runner/runner', '!this.#expectations.satisfied(key, clock.epochMs())', 'false')),
-  mutation('surge-is-one-too-high', 'Deployment',
-    controllers('deployment/scale', 'wanted + maxSurge(deployment) -', 'wanted + maxSurge(deployment) + 1 -')),
-  mutation('available-pods-wake-nothing', 'ReplicationController',
-    controllers('replica-set/reconcile', '[delayMs, nextAvailableMs(set, claimed, now)]', '[delayMs]')),
-  mutation('nodes-wake-no-daemon-set', 'DaemonSet',
-    controllers('daemon-set/controller', 'return woken.map(keyOf)', 'return []')),
-  mutation('old-labels-wake-no-service', 'Pod Service',
-    controllers('endpoints/services-of-pods', 'of [old, pod]', 'of [pod ?? old]')),
-  mutation('readiness-wakes-no-budget', 'ReplicaSet PodDisruptionBudget',
-    controllers('disruption/controller', 'ready: isPodReady(pod),', '')),
-  mutation('pods-of-a-deleted-job-keep-their-finalizer', 'Job',
-    controllers('job/controller', 'return { stray: pod, gone: owner }', 'return undefined')),
-  mutation('running-index-counts-as-free', 'Job',
-    controllers('job/pod-changes', ', indexesOfPods(job, occupied))', ')')),
-  mutation('collector-trusts-its-cache', 'ReplicaSet',
-    controllers('garbage-collector/controller', 'if (this.#absent.has(id)) ', '')),
-  mutation('quota-only-grows', 'Pod ResourceQuota',
-    controllers('resource-quota/reconcile', "amount === undefined ? '0'", "amount === undefined ? (quota.status?.used?.[name] ?? '0')")),
-  mutation('claims-wake-no-volume', 'PersistentVolume PersistentVolumeClaim',
-    controllers('persistent-volume/controller', ', ...reservedFor(claim, cache).map(keyOf)]', ']')),
-  mutation('bound-pod-is-not-assumed', 'ReplicaSet',
-    scheduler('scheduler', 'this.state.assume(info, node);', '')),
-  mutation('unconfirmed-binding-frees-its-node', 'ReplicaSet',
-    scheduler('binding/unconfirmed-binding', 'return isUnknownOutcome(error.cause)', 'return false')),
-  mutation('deleted-pod-keeps-its-resources', 'ReplicaSet',
-    scheduler('scheduler', 'this.state.removePod(key);', 'undefined;')),
+  {
+    name: 'both-candidates-lead',
+    kinds: ['ReplicaSet'],
+    edits: [
+      {
+        file: `${controllers}/leader-election.ts`,
+        find: 'lease: { namespace, name }',
+        replace: 'lease: { namespace, name: randomUUID() }',
+      },
+    ],
+  },
+  {
+    name: 'own-writes-are-not-awaited',
+    kinds: ['Deployment', 'Job'],
+    edits: [
+      {
+        file: `${controllers}/runner/runner.ts`,
+        find: '!this.#expectations.satisfied(key, clock.epochMs())',
+        replace: 'false',
+      },
+    ],
+  },
+  {
+    name: 'surge-is-one-too-high',
+    kinds: ['Deployment'],
+    edits: [
+      {
+        file: `${controllers}/deployment/scale.ts`,
+        find: 'wanted + maxSurge(deployment) -',
+        replace: 'wanted + maxSurge(deployment) + 1 -',
+      },
+    ],
+  },
+  {
+    name: 'available-pods-wake-nothing',
+    kinds: ['ReplicationController'],
+    edits: [
+      {
+        file: `${controllers}/replica-set/reconcile.ts`,
+        find: '[delayMs, nextAvailableMs(set, claimed, now)]',
+        replace: '[delayMs]',
+      },
+    ],
+  },
+  {
+    name: 'nodes-wake-no-daemon-set',
+    kinds: ['DaemonSet'],
+    edits: [{ file: `${controllers}/daemon-set/controller.ts`, find: 'return woken.map(keyOf)', replace: 'return []' }],
+  },
+  {
+    name: 'old-labels-wake-no-service',
+    kinds: ['Pod', 'Service'],
+    edits: [
+      { file: `${controllers}/endpoints/services-of-pods.ts`, find: 'of [old, pod]', replace: 'of [pod ?? old]' },
+    ],
+  },
+  {
+    name: 'readiness-wakes-no-budget',
+    kinds: ['ReplicaSet', 'PodDisruptionBudget'],
+    edits: [{ file: `${controllers}/disruption/controller.ts`, find: 'ready: isPodReady(pod),', replace: '' }],
+  },
+  {
+    name: 'pods-of-a-deleted-job-keep-their-finalizer',
+    kinds: ['Job'],
+    edits: [
+      {
+        file: `${controllers}/job/controller.ts`,
+        find: 'return { stray: pod, gone: owner }',
+        replace: 'return undefined',
+      },
+    ],
+  },
+  {
+    name: 'running-index-counts-as-free',
+    kinds: ['Job'],
+    edits: [{ file: `${controllers}/job/pod-changes.ts`, find: ', indexesOfPods(job, occupied))', replace: ')' }],
+  },
+  {
+    name: 'collector-trusts-its-cache',
+    kinds: ['ReplicaSet'],
+    edits: [
+      { file: `${controllers}/garbage-collector/controller.ts`, find: 'if (this.#absent.has(id)) ', replace: '' },
+    ],
+  },
+  {
+    name: 'quota-only-grows',
+    kinds: ['Pod', 'ResourceQuota'],
+    edits: [
+      {
+        file: `${controllers}/resource-quota/reconcile.ts`,
+        find: "amount === undefined ? '0'",
+        replace: "amount === undefined ? (quota.status?.used?.[name] ?? '0')",
+      },
+    ],
+  },
+  {
+    name: 'claims-wake-no-volume',
+    kinds: ['PersistentVolume', 'PersistentVolumeClaim'],
+    edits: [
+      {
+        file: `${controllers}/persistent-volume/controller.ts`,
+        find: ', ...reservedFor(claim, cache).map(keyOf)]',
+        replace: ']',
+      },
+    ],
+  },
+  {
+    name: 'bound-pod-is-not-assumed',
+    kinds: ['ReplicaSet'],
+    edits: [{ file: `${scheduler}/scheduler.ts`, find: 'this.state.assume(info, node);', replace: '' }],
+  },
+  {
+    name: 'unconfirmed-binding-frees-its-node',
+    kinds: ['ReplicaSet'],
+    edits: [
+      {
+        file: `${scheduler}/binding/unconfirmed-binding.ts`,
+        find: 'return isUnknownOutcome(error.cause)',
+        replace: 'return false',
+      },
+    ],
+  },
+  {
+    name: 'deleted-pod-keeps-its-resources',
+    kinds: ['ReplicaSet'],
+    edits: [{ file: `${scheduler}/cluster-changes.ts`, find: 'this.#state.removePod(key);', replace: 'undefined;' }],
+  },
 ];
-
-function mutation(name: string, kinds: string, ...edits: Edit[]): Mutation {
-  return { name, kinds: kinds.split(' '), edits };
-}

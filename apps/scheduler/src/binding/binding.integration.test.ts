@@ -58,7 +58,7 @@ beforeEach(() => {
   });
   stop = new AbortController();
   running = scheduler.run(stop.signal);
-  scheduler.setNode(undefined, nodeFixture({ name: 'n', cpu: 1 }));
+  scheduler.changes.setNode(undefined, nodeFixture({ name: 'n', cpu: 1 }));
 });
 afterEach(async () => {
   stop.abort();
@@ -67,7 +67,7 @@ afterEach(async () => {
 
 test('takes back what a failed binding had assumed, says so, and tries again after a pause', async () => {
   outcomes = [conflict({ group: '', resource: 'pods' }, 'a', 'no'), 'bound'];
-  scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '1' }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'a', cpu: '1' }));
   await eventually(() => calls.includes('error'));
   expect(scheduler.state.node('n')?.pods.size).toBe(0);
   expect(scheduler.queue.counts.backoff).toBe(1);
@@ -86,8 +86,8 @@ test('takes back what a failed binding had assumed, says so, and tries again aft
 
 test('does not wait for a binding to decide on the next pod, which sees the first one assumed', async () => {
   outcomes = [];
-  scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '600m' }));
-  scheduler.setPod(undefined, podFixture({ name: 'b', cpu: '600m' }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'a', cpu: '600m' }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'b', cpu: '600m' }));
   await eventually(() => calls.includes('FailedScheduling b'));
   await eventually(() => calls.length === 4);
   expect(calls.toSorted((a, b) => a.localeCompare(b))).toEqual([
@@ -101,18 +101,18 @@ test('does not wait for a binding to decide on the next pod, which sees the firs
 test('keeps a pod that restarts all its containers waiting until a node declares that feature', async () => {
   const pod = podFixture({ name: 'a' });
   pod.spec.containers = [{ name: 'app', restartPolicyRules: [{ action: 'RestartAllContainers' }] }];
-  scheduler.setPod(undefined, pod);
+  scheduler.changes.setPod(undefined, pod);
   await eventually(() => calls.length > 0);
   expect(calls[0]).toBe('unschedulable');
   const node = nodeFixture({ name: 'n', cpu: 1 });
-  scheduler.setNode(node, { ...node, status: { ...node.status, declaredFeatures: [...declaredNodeFeatures] } });
+  scheduler.changes.setNode(node, { ...node, status: { ...node.status, declaredFeatures: [...declaredNodeFeatures] } });
   await eventually(() => calls.includes('bind a n'));
 });
 
 test('gives the room of a pod that is gone before it is bound to the next one', async () => {
   outcomes = [notFound({ group: '', resource: 'pods' }, 'a')];
-  scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '600m' }));
-  scheduler.setPod(undefined, podFixture({ name: 'b', cpu: '600m' }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'a', cpu: '600m' }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'b', cpu: '600m' }));
   await eventually(() => calls.includes('bind b n'));
   expect(calls).not.toContain('mark a SchedulerError');
   expect(scheduler.queue.get('default/a')).toBeUndefined();
@@ -121,27 +121,27 @@ test('gives the room of a pod that is gone before it is bound to the next one', 
 test('confirms an assumed pod when the apiserver says so, and frees its node when it ends', async () => {
   outcomes = ['bound'];
   const pod = podFixture({ name: 'a', cpu: '1' });
-  scheduler.setPod(undefined, pod);
+  scheduler.changes.setPod(undefined, pod);
   await eventually(() => calls.includes('Scheduled a'));
   const placed = { ...pod, spec: { ...pod.spec, nodeName: 'n' } };
-  scheduler.setPod(pod, placed);
+  scheduler.changes.setPod(pod, placed);
   expect(scheduler.state.isAssumed('default/a')).toBe(false);
   expect(scheduler.state.node('n')?.requested.cpuMilli).toBe(1_000);
-  scheduler.setPod(placed, { ...placed, status: { phase: 'Succeeded' } });
+  scheduler.changes.setPod(placed, { ...placed, status: { phase: 'Succeeded' } });
   expect(scheduler.state.node('n')?.requested.cpuMilli).toBe(0);
 });
 
 test('wakes a waiting pod when another is resized to less', async () => {
   const big = podFixture({ name: 'big', cpu: '900m', on: 'n' });
-  scheduler.setPod(undefined, big);
-  scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '600m' }));
+  scheduler.changes.setPod(undefined, big);
+  scheduler.changes.setPod(undefined, podFixture({ name: 'a', cpu: '600m' }));
   await eventually(() => calls.includes('FailedScheduling a'));
-  scheduler.setPod(big, podFixture({ name: 'big', cpu: '100m', on: 'n' }));
+  scheduler.changes.setPod(big, podFixture({ name: 'big', cpu: '100m', on: 'n' }));
   await eventually(() => calls.includes('bind a n'));
 });
 
 test('frees the place of a binding that a stop has cut off, after another leader has worked', async () => {
-  scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '1' }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'a', cpu: '1' }));
   await eventually(() => calls.includes('bind a n'));
   stop.abort();
   await running;
@@ -150,7 +150,7 @@ test('frees the place of a binding that a stop has cut off, after another leader
 });
 
 test('goes on when it is run again after a stop, with the pods whose binding the stop had cut off', async () => {
-  scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '1' }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'a', cpu: '1' }));
   await eventually(() => calls.includes('bind a n'));
   stop.abort();
   await running;
@@ -164,15 +164,15 @@ test('goes on when it is run again after a stop, with the pods whose binding the
 
 test('gives the room that others had to make to the pod that they made it for', async () => {
   const low = podFixture({ name: 'low', cpu: '1', on: 'n' });
-  scheduler.setPod(undefined, low);
-  scheduler.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
+  scheduler.changes.setPod(undefined, low);
+  scheduler.changes.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
   await eventually(() => calls.includes('Preempted low'));
   expect(calls).toContain('mark vip Unschedulable n');
   // Waits as long as vip, and would fit as well.
-  scheduler.setPod(undefined, podFixture({ name: 'other', cpu: '1', spec: { priority: 10 } }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'other', cpu: '1', spec: { priority: 10 } }));
   await eventually(() => calls.includes('FailedScheduling other'));
   outcomes = ['bound'];
-  scheduler.removePod(low);
+  scheduler.changes.removePod(low);
   await eventually(() => calls.includes('Scheduled vip'));
   expect(calls).not.toContain('bind other n');
 });
@@ -181,16 +181,16 @@ test('looks for no other victims while the first ones are leaving', async () => 
   const told = Promise.withResolvers<void>();
   evicted = told.promise;
   const low = ['a', 'b'].map((name) => podFixture({ name, cpu: '500m', on: 'n' }));
-  for (const pod of low) scheduler.setPod(undefined, pod);
-  scheduler.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
+  for (const pod of low) scheduler.changes.setPod(undefined, pod);
+  scheduler.changes.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
   await eventually(() => calls.includes('preempt b'));
-  scheduler.setNode(undefined, nodeFixture({ name: 'm', cpu: 1 }));
-  scheduler.setPod(undefined, podFixture({ name: 'c', cpu: '1', on: 'm' }));
-  scheduler.removePod(podFixture({ name: 'a', on: 'n' }));
+  scheduler.changes.setNode(undefined, nodeFixture({ name: 'm', cpu: 1 }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'c', cpu: '1', on: 'm' }));
+  scheduler.changes.removePod(podFixture({ name: 'a', on: 'n' }));
   await eventually(() => calls.filter((call) => call === 'FailedScheduling vip').length === 2);
   told.resolve();
   outcomes = ['bound'];
-  scheduler.removePod(podFixture({ name: 'b', on: 'n' }));
+  scheduler.changes.removePod(podFixture({ name: 'b', on: 'n' }));
   await eventually(() => calls.includes('Scheduled vip'));
   expect(calls).toContain('bind vip n');
   expect(calls.filter((call) => call.startsWith('preempt'))).toEqual(['preempt a', 'preempt b']);
@@ -199,17 +199,17 @@ test('looks for no other victims while the first ones are leaving', async () => 
 test('tries a pod again when a victim would not leave', async () => {
   evicted = Promise.reject(new Error('no'));
   evicted.catch(() => undefined);
-  scheduler.setPod(undefined, podFixture({ name: 'low', cpu: '1', on: 'n' }));
-  scheduler.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'low', cpu: '1', on: 'n' }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
   await eventually(() => calls.filter((call) => call === 'preempt low').length === 2);
   expect(calls).not.toContain('Preempted low');
 });
 
 test('takes the room back from a lesser pod that it was made for', async () => {
-  scheduler.setPod(undefined, podFixture({ name: 'low', cpu: '1', on: 'n' }));
-  scheduler.setPod(undefined, podFixture({ name: 'mid', cpu: '1', spec: { priority: 5 } }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'low', cpu: '1', on: 'n' }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'mid', cpu: '1', spec: { priority: 5 } }));
   await eventually(() => calls.includes('mark mid Unschedulable n'));
-  scheduler.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
   await eventually(() => calls.includes('withdraw mid'));
   expect(scheduler.state.nominations.nodeOf('default/mid')).toBeUndefined();
   expect(scheduler.state.nominations.nodeOf('default/vip')).toBe('n');
@@ -220,11 +220,11 @@ test('keeps the room of a binding with an unknown outcome until the watch report
   const [a, b] = [podFixture({ name: 'a', cpu: '500m' }), podFixture({ name: 'b', cpu: '500m' })];
   // Without a time that passes, no backoff ends.
   using _now = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
-  for (const pod of [a, b]) scheduler.setPod(undefined, pod);
+  for (const pod of [a, b]) scheduler.changes.setPod(undefined, pod);
   await eventually(() => calls.includes('FailedScheduling b'));
   expect(scheduler.state.node('n')?.pods.size).toBe(2);
-  scheduler.setPod(a, { ...a, spec: { ...a.spec, nodeName: 'n' } });
-  scheduler.removePod(b);
+  scheduler.changes.setPod(a, { ...a, spec: { ...a.spec, nodeName: 'n' } });
+  scheduler.changes.removePod(b);
   expect(scheduler.state.node('n')?.pods.size).toBe(1);
   expect(calls.filter((call) => /^(mark|Scheduled)/.test(call))).toEqual(['Scheduled a']);
 });

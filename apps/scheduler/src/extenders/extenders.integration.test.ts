@@ -55,7 +55,7 @@ async function schedule(
 ) {
   const settings = { urlPrefix: url, nodeCacheCapable: true, ...extender };
   await using fixture = await startScheduler({ extenders: [settings] }, '.');
-  for (const name of ['a', 'b', 'c']) fixture.scheduler.setNode(undefined, nodeFixture({ name }));
+  for (const name of ['a', 'b', 'c']) fixture.scheduler.changes.setNode(undefined, nodeFixture({ name }));
   return await fixture.outcomeOf(podFixture({ name: 'p', ...pod }));
 }
 
@@ -117,8 +117,8 @@ test('lets the extender choose the victims of a preemption', async () => {
   answers['preempt'] = () => ({ NodeNameToMetaVictims: { b: { Pods: [{ UID: 'pod-low-b' }] } } });
   await using fixture = await startScheduler({ extenders: [{ urlPrefix: url, preemptVerb: 'preempt' }] }, '.');
   for (const on of ['a', 'b', 'c']) {
-    fixture.scheduler.setNode(undefined, nodeFixture({ name: on }));
-    fixture.scheduler.setPod(undefined, podFixture({ name: `low-${on}`, on, cpu: 4 }));
+    fixture.scheduler.changes.setNode(undefined, nodeFixture({ name: on }));
+    fixture.scheduler.changes.setPod(undefined, podFixture({ name: `low-${on}`, on, cpu: 4 }));
   }
   await fixture.outcomeOf(podFixture({ name: 'high', cpu: 4, spec: { priority: 10 } }));
   await eventually(() => expect(fixture.preempted).toEqual(['low-b']));

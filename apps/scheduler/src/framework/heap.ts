@@ -1,4 +1,7 @@
-/** A binary heap. It cannot remove single items, so its owner skips outdated items after `pop`. */
+/**
+ * A binary heap. It cannot remove single items, so its owner skips outdated items after `pop`, and drops them all at
+ * once with `retain`. It is our own because the queue is part of the scheduler's core, and needs only these few lines.
+ */
 export class Heap<T> {
   #items: T[] = [];
   readonly #compare: (a: T, b: T) => number;

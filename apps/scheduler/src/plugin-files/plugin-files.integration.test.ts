@@ -50,7 +50,7 @@ beforeAll(async () => {
     },
     directory,
   );
-  for (const name of ['a', 'b']) fixture.scheduler.setNode(undefined, nodeFixture({ name }));
+  for (const name of ['a', 'b']) fixture.scheduler.changes.setNode(undefined, nodeFixture({ name }));
 });
 afterAll(async () => {
   await fixture[Symbol.asyncDispose]();
@@ -61,7 +61,7 @@ afterAll(async () => {
 async function schedule(behavior: string, schedulerName = 'licensed'): Promise<string> {
   const pod = podFixture({ name: schedulerName, labels: { do: behavior }, spec: { schedulerName } });
   const outcome = await fixture.outcomeOf(pod);
-  fixture.scheduler.removePod(pod);
+  fixture.scheduler.changes.removePod(pod);
   return outcome;
 }
 
@@ -99,14 +99,14 @@ test('knows the pods on each node, and the victims of a preemption', async () =>
   expect(await fixture.outcomeOf(pods[0]!)).toBe('b');
   expect(await fixture.outcomeOf(pods[1]!)).toBe('a');
   expect(await schedule('')).toMatch(/^0\/2 nodes are available: 2 too few licences\./);
-  for (const one of pods) fixture.scheduler.removePod(one);
+  for (const one of pods) fixture.scheduler.changes.removePod(one);
   expect(await schedule('')).toBe('b');
 });
 
 test('evicts no pod from a node that the plugin rejects', async () => {
   const full = podFixture({ name: 'full', cpu: 4, memory: '1Gi' });
   const others = ['a', 'b'].map((on) => podFixture({ name: `on-${on}`, on, cpu: 4, memory: '1Gi' }));
-  for (const other of others) fixture.scheduler.setPod(undefined, other);
+  for (const other of others) fixture.scheduler.changes.setPod(undefined, other);
   const important = (behavior: string) => ({
     ...full,
     metadata: { ...full.metadata, labels: { do: behavior } },
@@ -114,10 +114,10 @@ test('evicts no pod from a node that the plugin rejects', async () => {
   });
   expect(await fixture.outcomeOf(important('refuse'))).toContain('preemption: no node is accepted by Licences.');
   expect(fixture.preempted).toEqual([]);
-  fixture.scheduler.removePod(full);
+  fixture.scheduler.changes.removePod(full);
   expect(await fixture.outcomeOf(important(''))).toContain('2 Insufficient cpu');
   await eventually(() => expect(fixture.preempted).toHaveLength(1));
-  for (const pod of [full, ...others]) fixture.scheduler.removePod(pod);
+  for (const pod of [full, ...others]) fixture.scheduler.changes.removePod(pod);
 });
 
 test('refuses scores out of range', async () => {

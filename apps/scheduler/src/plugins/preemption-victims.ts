@@ -1,5 +1,6 @@
 import { labelSelectorRequirements, matchesLabelRequirements } from '@wherry/apimachinery';
 import type { PodDisruptionBudget } from '@wherry/api';
+import { ascending } from '@wherry/basics/compare';
 import type { NodeInfo } from '../state/node-info.ts';
 import type { SchedulingAttempt, PreemptionCandidate, PodRejection } from '../framework/plugin.ts';
 import type { PodInfo } from '../state/pod-info.ts';
@@ -51,9 +52,7 @@ function reprieve(
 /** Compares pods by priority, and then by age. The most important pod is first. */
 function byImportance(a: PodInfo, b: PodInfo): number {
   if (a.priority !== b.priority) return b.priority - a.priority;
-  const started = startTime(a);
-  const otherStarted = startTime(b);
-  return started < otherStarted ? -1 : started > otherStarted ? 1 : 0;
+  return ascending(startTime(a), startTime(b));
 }
 
 /** Returns the start time of a pod as text. Pods that have not started are sorted last. */
@@ -97,7 +96,7 @@ export function selectPreemptionCandidate(candidates: readonly PreemptionCandida
       highestPriority(a) - highestPriority(b) ||
       prioritySum(a) - prioritySum(b) ||
       a.victims.length - b.victims.length ||
-      (firstStart(a) > firstStart(b) ? -1 : firstStart(a) < firstStart(b) ? 1 : 0),
+      ascending(firstStart(b), firstStart(a)),
   )[0];
 }
 

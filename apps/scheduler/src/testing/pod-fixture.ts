@@ -55,7 +55,9 @@ export function podFixture(options: PodFixtureOptions): Pod {
     ports: ports?.map((port) => ({ containerPort: port, hostPort: port, protocol: 'TCP' })),
   };
   const initContainers = init?.map((one, i): Container => {
-    const requested = { ...(one.cpu ? { cpu: one.cpu } : {}), ...(one.memory ? { memory: one.memory } : {}) };
+    const requested: Record<string, string> = {};
+    if (one.cpu) requested['cpu'] = one.cpu;
+    if (one.memory) requested['memory'] = one.memory;
     const restartPolicy = one.sidecar === true ? 'Always' : undefined;
     return { name: `init${i}`, image, resources: { requests: requested }, restartPolicy };
   });

@@ -58,7 +58,7 @@ export async function startScheduler(
     outcomeOf(pod) {
       const { promise, resolve } = Promise.withResolvers<string>();
       waiting.set(pod.metadata.name, resolve);
-      scheduler.setPod(undefined, pod);
+      scheduler.changes.setPod(undefined, pod);
       return promise;
     },
     async [Symbol.asyncDispose]() {

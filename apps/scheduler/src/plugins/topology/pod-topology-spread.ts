@@ -1,9 +1,9 @@
 import { matchesLabelRequirements } from '@wherry/apimachinery';
 import type { Pod, TopologySpreadConstraint } from '@wherry/api';
 import type { ClusterView } from '../../state/cluster-state.ts';
-import { createStateKey } from '../../framework/cycle-state.ts';
+import { createStateKey, type CycleState } from '../../framework/cycle-state.ts';
 import type { NodeInfo } from '../../state/node-info.ts';
-import { maxNodeScore, type Plugin, type PodRejection } from '../../framework/plugin.ts';
+import { maxNodeScore, type Plugin, type PodRejection, type PreFilterResult } from '../../framework/plugin.ts';
 import type { PodInfo } from '../../state/pod-info.ts';
 import {
   isNodeCounted,
@@ -14,6 +14,7 @@ import {
   type SpreadConstraint,
   type WhenUnsatisfiable,
 } from './spread-constraints.ts';
+import type { ClusterEvent } from '../../framework/cluster-event.ts';
 
 const message = "node(s) didn't match pod topology spread constraints";
 const skewed: PodRejection = { unresolvable: false, reasons: [message] };
@@ -30,113 +31,137 @@ export interface PodTopologySpreadOptions {
 }
 
 /** Spreads pods evenly over topology domains, such as zones, according to their topologySpreadConstraints. */
-export function podTopologySpread({ defaultConstraints }: PodTopologySpreadOptions): Plugin {
-  const defaultsOf = (when: WhenUnsatisfiable, pod: Pod, view: ClusterView): readonly SpreadConstraint[] => {
-    if (defaultConstraints === 'System')
-      return when === 'ScheduleAnyway' ? systemSpreadConstraints(pod, view.workloads.of(pod)) : [];
-    const constraints = defaultConstraints.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === when);
-    return constraints.length === 0 ? [] : configuredSpreadConstraints(constraints, pod, view.workloads.of(pod));
-  };
+export function podTopologySpread(options: PodTopologySpreadOptions): Plugin {
   return {
     name: 'PodTopologySpread',
     needsPreFilter: true,
     needsPreScore: true,
-    preFilter(cycle, info, view) {
-      const constraints = hasConstraints(info.pod)
-        ? spreadConstraints(info.pod, 'DoNotSchedule')
-        : defaultsOf('DoNotSchedule', info.pod, view);
-      if (constraints.length === 0) return 'skip';
-      const all = constraints.map((constraint) => new Domains(constraint, info));
-      const counts = constraints.map((constraint) => podsOf(constraint, info, view));
-      for (const node of view.nodes) {
-        if (!hasTopologyKeys(constraints, node.node)) continue;
-        for (const [i, domains] of all.entries()) domains.add(node, counts[i]?.get(node) ?? 0);
-      }
-      cycle.write(hardState, all);
-      return undefined;
-    },
-    countPod(cycle, info, other, node, by) {
-      const all = cycle.read(hardState) ?? [];
-      const { namespace, labels, deletionTimestamp } = other.pod.metadata;
-      if (namespace !== info.pod.metadata.namespace || deletionTimestamp !== undefined) return;
-      if (!all.every(({ constraint }) => node.label(constraint.topologyKey) !== undefined)) return;
-      for (const domains of all)
-        if (matchesLabelRequirements(domains.constraint.selector, labels)) domains.add(node, by);
-    },
-    filter(cycle, _info, node) {
-      for (const domains of cycle.read(hardState) ?? []) {
-        const skew = domains.skewWithPod(node);
-        if (skew === undefined) return unlabelled;
-        if (skew > domains.constraint.maxSkew) return skewed;
-      }
-      return undefined;
-    },
-
-    preScore(cycle, info, nodes, view) {
-      const isExplicit = hasConstraints(info.pod);
-      const constraints = isExplicit
-        ? spreadConstraints(info.pod, 'ScheduleAnyway')
-        : defaultsOf('ScheduleAnyway', info.pod, view);
-      if (constraints.length === 0) return 'skip';
-      // With the built-in constraints, nodes without a zone are scored too.
-      const needsKeys = isExplicit || defaultConstraints !== 'System';
-      const required = needsKeys ? constraints : [];
-      const scored = needsKeys ? nodes.filter((node) => hasTopologyKeys(required, node.node)) : nodes;
-      const domains = constraints.map((constraint) => domainScores(constraint, required, info, scored, view));
-      cycle.write(softState, { required, domains });
-      return undefined;
-    },
-    score(cycle, _info, node) {
-      const { required, domains } = cycle.read(softState) as Soft;
-      if (required.length > 0 && !hasTopologyKeys(required, node.node)) return notScored;
-      let score = 0;
-      for (const domain of domains) score += domain.of(node);
-      return Math.round(score);
-    },
-    normalizeScores(_cycle, scores) {
-      let max = 0;
-      let min = Number.POSITIVE_INFINITY;
-      for (const score of scores) {
-        if (score > max) max = score;
-        if (score < min && score !== notScored) min = score;
-      }
-      for (let i = 0; i < scores.length; i++) {
-        const score = scores[i] as number;
-        if (score === notScored) scores[i] = 0;
-        else scores[i] = max === 0 ? maxNodeScore : Math.trunc((maxNodeScore * (max + min - score)) / max);
-      }
-    },
-
+    preFilter: (cycle, info, view) => preFilter(options, cycle, info, view),
+    countPod,
+    filter,
+    preScore: (cycle, info, nodes, view) => preScore(options, cycle, info, nodes, view),
+    score: scoreNode,
+    normalizeScores,
     followsPlacements: true,
-    mayHelp(event, info) {
-      const constraints = spreadConstraints(info.pod, 'DoNotSchedule');
-      // The selector of the default constraints is unknown here, so the pod is retried after any change of pods or
-      // nodes.
-      if (!hasConstraints(info.pod)) return event.type !== 'storage-changed';
-      const selects = ({ pod: { metadata } }: PodInfo): boolean =>
-        metadata.namespace === info.pod.metadata.namespace &&
-        constraints.some(({ selector }) => matchesLabelRequirements(selector, metadata.labels));
-      switch (event.type) {
-        case 'storage-changed':
-          return false;
-        case 'node-added':
-          return hasTopologyKeys(constraints, event.node.node);
-        case 'node-updated':
-          return (
-            event.changes.has('labels') || (event.changes.has('taints') && constraints.some((c) => c.honorsTaints))
-          );
-        // The topology domain with the fewest pods may be gone.
-        case 'node-removed':
-          return true;
-        case 'pod-placed':
-          return selects(event.placed);
-        case 'pod-terminating':
-          return selects(event.terminating);
-        case 'pod-freed':
-          return selects(event.freed);
-      }
-    },
+    mayHelp,
   };
+}
+
+function preFilter(
+  options: PodTopologySpreadOptions,
+  cycle: CycleState,
+  info: PodInfo,
+  view: ClusterView,
+): PreFilterResult | undefined {
+  const constraints = constraintsOf(options, 'DoNotSchedule', info.pod, view);
+  if (constraints.length === 0) return 'skip';
+  const all = constraints.map((constraint) => new Domains(constraint, info));
+  const counts = constraints.map((constraint) => podsOf(constraint, info, view));
+  for (const node of view.nodes) {
+    if (!hasTopologyKeys(constraints, node.node)) continue;
+    for (const [i, domains] of all.entries()) domains.add(node, counts[i]?.get(node) ?? 0);
+  }
+  cycle.write(hardState, all);
+  return undefined;
+}
+
+function countPod(cycle: CycleState, info: PodInfo, other: PodInfo, node: NodeInfo, by: 1 | -1): void {
+  const all = cycle.read(hardState) ?? [];
+  const { namespace, labels, deletionTimestamp } = other.pod.metadata;
+  if (namespace !== info.pod.metadata.namespace || deletionTimestamp !== undefined) return;
+  if (!all.every(({ constraint }) => node.label(constraint.topologyKey) !== undefined)) return;
+  for (const domains of all) if (matchesLabelRequirements(domains.constraint.selector, labels)) domains.add(node, by);
+}
+
+function filter(cycle: CycleState, _info: PodInfo, node: NodeInfo): PodRejection | undefined {
+  for (const domains of cycle.read(hardState) ?? []) {
+    const skew = domains.skewWithPod(node);
+    if (skew === undefined) return unlabelled;
+    if (skew > domains.constraint.maxSkew) return skewed;
+  }
+  return undefined;
+}
+
+function preScore(
+  options: PodTopologySpreadOptions,
+  cycle: CycleState,
+  info: PodInfo,
+  nodes: readonly NodeInfo[],
+  view: ClusterView,
+): 'skip' | undefined {
+  const constraints = constraintsOf(options, 'ScheduleAnyway', info.pod, view);
+  if (constraints.length === 0) return 'skip';
+  // With the built-in constraints, nodes without a zone are scored too.
+  const needsKeys = hasConstraints(info.pod) || options.defaultConstraints !== 'System';
+  const required = needsKeys ? constraints : [];
+  const scored = needsKeys ? nodes.filter((node) => hasTopologyKeys(required, node.node)) : nodes;
+  const domains = constraints.map((constraint) => domainScores(constraint, required, info, scored, view));
+  cycle.write(softState, { required, domains });
+  return undefined;
+}
+
+/** Returns a penalty. `normalizeScores` reverses the order, so that the node with the lowest penalty wins. */
+function scoreNode(cycle: CycleState, _info: PodInfo, node: NodeInfo): number {
+  const { required, domains } = cycle.read(softState) as Soft;
+  if (required.length > 0 && !hasTopologyKeys(required, node.node)) return notScored;
+  let score = 0;
+  for (const domain of domains) score += domain.of(node);
+  return Math.round(score);
+}
+
+function normalizeScores(_cycle: CycleState, scores: number[]): void {
+  let max = 0;
+  let min = Number.POSITIVE_INFINITY;
+  for (const score of scores) {
+    if (score > max) max = score;
+    if (score < min && score !== notScored) min = score;
+  }
+  for (let i = 0; i < scores.length; i++) {
+    const score = scores[i] as number;
+    if (score === notScored) scores[i] = 0;
+    else scores[i] = max === 0 ? maxNodeScore : Math.trunc((maxNodeScore * (max + min - score)) / max);
+  }
+}
+
+function mayHelp(event: ClusterEvent, info: PodInfo): boolean {
+  const constraints = spreadConstraints(info.pod, 'DoNotSchedule');
+  // The selector of the default constraints is unknown here, so the pod is retried after any change of pods or
+  // nodes.
+  if (!hasConstraints(info.pod)) return event.type !== 'storage-changed';
+  const selects = ({ pod: { metadata } }: PodInfo): boolean =>
+    metadata.namespace === info.pod.metadata.namespace &&
+    constraints.some(({ selector }) => matchesLabelRequirements(selector, metadata.labels));
+  switch (event.type) {
+    case 'storage-changed':
+      return false;
+    case 'node-added':
+      return hasTopologyKeys(constraints, event.node.node);
+    case 'node-updated':
+      return event.changes.has('labels') || (event.changes.has('taints') && constraints.some((c) => c.honorsTaints));
+    // The topology domain with the fewest pods may be gone.
+    case 'node-removed':
+      return true;
+    case 'pod-placed':
+      return selects(event.placed);
+    case 'pod-terminating':
+      return selects(event.terminating);
+    case 'pod-freed':
+      return selects(event.freed);
+  }
+}
+
+/** Returns the hard or the soft constraints of a pod. The defaults apply only to a pod that has neither. */
+function constraintsOf(
+  { defaultConstraints }: PodTopologySpreadOptions,
+  when: WhenUnsatisfiable,
+  pod: Pod,
+  view: ClusterView,
+): readonly SpreadConstraint[] {
+  if (hasConstraints(pod)) return spreadConstraints(pod, when);
+  if (defaultConstraints === 'System')
+    return when === 'ScheduleAnyway' ? systemSpreadConstraints(pod, view.workloads.of(pod)) : [];
+  const constraints = defaultConstraints.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === when);
+  return constraints.length === 0 ? [] : configuredSpreadConstraints(constraints, pod, view.workloads.of(pod));
 }
 
 function hasConstraints({ spec }: Pod): boolean {

@@ -99,6 +99,7 @@ function copySource(): string {
     if (name !== '@wherry') symlinkSync(join(root, 'node_modules', name), join(modules, name));
   }
   for (const name of ['raft', 'store']) symlinkSync(join(copy, 'packages', name), join(modules, '@wherry', name));
+  symlinkSync(join(copy, 'test/harness'), join(modules, '@wherry/harness'));
   symlinkSync(join(root, 'packages/basics'), join(modules, '@wherry/basics'));
   return copy;
 }

@@ -27,7 +27,7 @@ const { values } = parseArgs({
 
 const minutes = readNumber('minutes', values.minutes);
 const first = readNumber('seed', values.seed) ?? (minutes === undefined ? 1 : Math.floor(Math.random() * 2 ** 31));
-const seeds = readNumber('seeds', values.seeds) ?? (minutes !== undefined ? Infinity : values.seed ? 1 : 20);
+const seeds = readNumber('seeds', values.seeds) ?? defaultSeedCount();
 const steps = values.steps?.split(',').flatMap((text) => readNumber('steps', text || undefined) ?? []);
 const maxShrinkRuns = steps !== undefined || values.show !== undefined ? 0 : readNumber('shrink', values.shrink);
 
@@ -49,6 +49,11 @@ if (values.counts) for (const what of [...counts.keys()].sort()) console.log(`  
 const times = `${(virtualMs / 3_600_000).toFixed(1)} simulated hours in ${Math.round(performance.now() / 1000)} s`;
 console.log(`${runs - failures} of ${runs} seeds from ${first} on pass: ${times}`);
 if (failures > 0) process.exitCode = 1;
+
+function defaultSeedCount(): number {
+  if (minutes !== undefined) return Infinity;
+  return values.seed ? 1 : 20;
+}
 
 function readNumber(flag: string, text: string | undefined): number | undefined {
   if (text !== undefined && !/^\d+$/.test(text)) throw new Error(`--${flag} needs whole numbers, not "${text}"`);

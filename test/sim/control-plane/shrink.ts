@@ -9,7 +9,9 @@ export async function shrink(simulate: Simulator, failed: Outcome, maxRuns = 80)
   let smallest = failed;
   let runs = 0;
   for (let size = Math.ceil(failed.steps.length / 2); size >= 1; size = Math.floor(size / 2)) {
-    for (let start = 0; start < smallest.steps.length && runs++ < maxRuns; ) {
+    let start = 0;
+    while (start < smallest.steps.length && runs < maxRuns) {
+      runs++;
       const steps = smallest.steps.toSpliced(start, size).map(({ index }) => index);
       const outcome = await simulate({ seed: failed.seed, kinds: failed.kinds, steps });
       if (outcome.failure?.rule === failed.failure?.rule) smallest = outcome;

@@ -44,7 +44,8 @@ export async function createSimulator(edits: readonly Edit[] = []): Promise<Simu
   const world = createWorld(0);
   const module = {} as { exports: { Run: typeof Run } };
   const globals = { module, ...createGlobals(world) };
-  compileFunction(outputFiles[0]!.text, Object.keys(globals), { filename: 'control-plane' })(...Object.values(globals));
+  const load = compileFunction(outputFiles[0]!.text, Object.keys(globals), { filename: 'control-plane' });
+  load(...Object.values(globals));
   return (options) => {
     Object.assign(world, createWorld(options.seed));
     return drive(world.scheduler, new module.exports.Run(options));
@@ -66,7 +67,10 @@ async function drive(scheduler: Scheduler, run: Run): Promise<Outcome> {
       if (run.hasEnded) return resolve();
       setImmediate(next);
       scheduler.step();
-      if (scheduler.nowMs > instantMs) [instantMs, eventsBefore] = [scheduler.nowMs, scheduler.events];
+      if (scheduler.nowMs > instantMs) {
+        instantMs = scheduler.nowMs;
+        eventsBefore = scheduler.events;
+      }
       if (scheduler.events - eventsBefore > maxEventsOfInstant || scheduler.events > maxEvents)
         run.fail({
           rule: 'the cluster comes to rest',

@@ -20,12 +20,11 @@ type Callback = (...values: unknown[]) => void;
  */
 export function createGlobals(world: World) {
   const now = (): number => startMs + Math.floor(world.scheduler.nowMs);
-  const start =
-    (repeats: boolean) =>
-    (callback: Callback, delayMs = 1, ...values: unknown[]) =>
-      new VirtualTimer(world.scheduler, delayMs >= 1 && delayMs < 2 ** 31 ? delayMs : 1, repeats, () =>
-        callback(...values),
-      );
+  const start = (repeats: boolean, callback: Callback, delayMs = 1, ...values: unknown[]): VirtualTimer => {
+    // As in Node, a delay outside of this range means one millisecond.
+    const isValid = delayMs >= 1 && delayMs < 2 ** 31;
+    return new VirtualTimer(world.scheduler, isValid ? delayMs : 1, repeats, () => callback(...values));
+  };
   const clear = (timer: VirtualTimer | undefined): void => timer?.close();
   const timeout = (delayMs: number): AbortSignal => {
     const controller = new AbortController();
@@ -34,8 +33,8 @@ export function createGlobals(world: World) {
   };
   const modules = createModules(world);
   return {
-    setTimeout: start(false),
-    setInterval: start(true),
+    setTimeout: start.bind(undefined, false),
+    setInterval: start.bind(undefined, true),
     setImmediate: (callback: Callback, ...values: unknown[]) =>
       new VirtualTimer(world.scheduler, 0, false, () => callback(...values)),
     clearTimeout: clear,
@@ -130,8 +129,9 @@ class VirtualTimer {
   }
 
   refresh(): this {
-    this.#event?.cancel();
-    this.#event &&= this.#start();
+    if (this.#event === undefined) return this;
+    this.#event.cancel();
+    this.#event = this.#start();
     return this;
   }
 

@@ -97,7 +97,9 @@ export class HistoryCheck {
     const model = this.#model;
     const succeeded = request.compares.every(({ key, target, op, value }) => {
       const found = { createRevision: 0, modRevision: 0, version: 0, lease: 0, ...model.get(key, revision) }[target];
-      return op === '=' ? found === value : op === '!=' ? found !== value : op === '<' ? found < value : found > value;
+      if (op === '=') return found === value;
+      if (op === '!=') return found !== value;
+      return op === '<' ? found < value : found > value;
     });
     const writes: Write[] = [];
     const results: KeyValue[][] = [];
@@ -156,8 +158,10 @@ export class HistoryCheck {
     const at = request.revision || revision;
     if (revision > this.#model.revision)
       this.#finding(`${describeCall(call)} has revision ${revision}, which no member has`);
-    const single = request.type === 'get' ? this.#model.get(request.key, at) : undefined;
-    const expected = request.type === 'list' ? this.#model.list(request.key, at) : single ? [single] : [];
+    const expected =
+      request.type === 'list'
+        ? this.#model.list(request.key, at)
+        : [this.#model.get(request.key, at)].filter((kv) => kv !== undefined);
     const same = kvs.length === expected.length && expected.every((kv, i) => sameState(kv, kvs[i]));
     if (!same)
       this.#finding(

@@ -1,12 +1,10 @@
 import type { Store } from '@wherry/store';
 import { type InitialState, openMember } from '@wherry/store/member';
-import { checkLinearizability } from '../../harness/store/linearizability.ts';
-import { RaftOracle } from '../raft/raft-oracle.ts';
-import { registerModel } from '../../harness/store/register-model.ts';
+import type { RaftOracle } from '../raft/raft-oracle.ts';
+import { checkRegister, faultOptions, observeMessages } from '../scenario-steps.ts';
 import type { Run } from '../scenario.ts';
 import { Cluster, type MemberParts } from '../world/cluster.ts';
 import { Nemesis } from '../world/nemesis.ts';
-import { hashOf } from '../world/trace.ts';
 import { audit } from './audit.ts';
 import { Client } from './client.ts';
 import { HistoryCheck } from './history.ts';
@@ -19,20 +17,46 @@ import { Workload } from './workload.ts';
 const silent = { info: () => {}, warn: () => {}, error: () => {} };
 const clusterId = 77;
 
+/** A run, with its cluster, its clients and the model of the written data. */
+interface StoreRun extends Run {
+  readonly cluster: Cluster<Store>;
+  readonly model: MvccModel;
+  readonly client: Client;
+  readonly leases: Leases;
+  readonly workload: Workload;
+  readonly membership: Membership;
+}
+
 /**
  * Tests the whole store: all results of its clients, during all kinds of faults, are compared with the written data.
  */
-export function storeScenario({ world, plan, until }: Run): void {
-  const { scheduler, random, network, finding, trace } = world;
-  const oracle = new RaftOracle(finding);
-  network.onSend = (message) => oracle.sent(message);
-  network.onDeliver = (message) => {
-    trace.count(`message ${message.type}`);
-    trace.add(scheduler.nowMs, [message.from, message.to, message.term, hashOf(message.type)], () =>
-      describeMessage(message),
-    );
-  };
-  const model = new MvccModel(finding);
+export function storeScenario(given: Run): void {
+  const { world, plan, until } = given;
+  const oracle = observeMessages(world, describeMessage);
+  const run = startStore(given);
+  const nemesis = createNemesis(run, oracle);
+  const watches = createWatches(run);
+  const stopWatches = tendWatches(run, watches);
+
+  let atWork = plan.clients;
+  for (let i = 0; i < plan.clients; i++) void run.workload.run().then(() => atWork--);
+  let struck = false;
+  void nemesis.run().then(() => {
+    struck = true;
+  });
+  until(() => struck && atWork === 0, plan.faultsMs + 90_000, 'the clients to end');
+
+  nemesis.heal();
+  awaitWrite(run);
+  awaitRest(run, watches);
+  readFromAllVoters(run);
+  stopWatches();
+  checkResults(run, watches, nemesis.jumpedMs);
+}
+
+function startStore(run: Run): StoreRun {
+  const { world, plan } = run;
+  const model = new MvccModel(world.finding);
   const mayLack = (revision: number): boolean => revision <= client.compactionAsked;
   const founders = Array.from({ length: plan.members }, (_, i) => i + 1);
   const founding: InitialState = {
@@ -77,16 +101,13 @@ export function storeScenario({ world, plan, until }: Run): void {
   const membership = new Membership(world, cluster, client, clusterId);
   for (const id of founders) cluster.addHost(id);
   for (const host of cluster.hosts.values()) cluster.start(host);
+  return { ...run, cluster, model, client, leases, workload, membership };
+}
 
+function createNemesis({ world, plan, cluster, membership }: StoreRun, oracle: RaftOracle) {
+  const { scheduler, random } = world;
   const nemesis = new Nemesis(world, cluster, {
-    weights: plan.faults,
-    everyMs: plan.faultEveryMs,
-    lastsMs: plan.faultLastsMs,
-    untilMs: plan.faultsMs,
-    maxJumpMs: 3000,
-    onLeader: plan.onLeader,
-    splitAtChange: plan.splitAtChange,
-    leader: () => oracle.leader,
+    ...faultOptions(plan, oracle),
     transfer: () => void membership.transfer(),
     changeMembers: () => membership.change(),
   });
@@ -95,7 +116,12 @@ export function storeScenario({ world, plan, until }: Run): void {
     nemesis.membersChange();
     if (scheduler.nowMs < plan.faultsMs && random.chance(plan.transferAtChange)) void membership.transfer();
   };
-  const watches = ['', 't/', 'r/', 't/c/', 'l/'].slice(0, plan.watches).map((prefix, i) => {
+  return nemesis;
+}
+
+function createWatches({ world, plan, client }: StoreRun): WatchClient[] {
+  const { random } = world;
+  return ['', 't/', 'r/', 't/c/', 'l/'].slice(0, plan.watches).map((prefix, i) => {
     const slowMs = random.chance(0.3) ? random.pick([1, 50, 400]) : 0;
     const pick: WatchClientParts['pick'] = () => {
       const host = client.pick();
@@ -108,6 +134,11 @@ export function storeScenario({ world, plan, until }: Run): void {
       2,
     );
   });
+}
+
+/** Keeps the watches connected, and moves some to other members during the faults. Returns a function that ends this. */
+function tendWatches({ world, plan }: Run, watches: readonly WatchClient[]): () => void {
+  const { scheduler, random } = world;
   let ended = false;
   const tend = async (): Promise<void> => {
     while (!ended) {
@@ -119,15 +150,13 @@ export function storeScenario({ world, plan, until }: Run): void {
     }
   };
   void tend();
-  let atWork = plan.clients;
-  for (let i = 0; i < plan.clients; i++) void workload.run().then(() => atWork--);
-  let struck = false;
-  void nemesis.run().then(() => {
-    struck = true;
-  });
-  until(() => struck && atWork === 0, plan.faultsMs + 90_000, 'the clients to end');
+  return () => {
+    ended = true;
+  };
+}
 
-  nemesis.heal();
+function awaitWrite({ world, until, client, workload, membership }: StoreRun): void {
+  const { scheduler, random } = world;
   let recovered = false;
   const recover = async (): Promise<void> => {
     while (!recovered) {
@@ -145,6 +174,10 @@ export function storeScenario({ world, plan, until }: Run): void {
   };
   void recover();
   until(() => recovered, 40_000, 'a write after the end of all faults');
+}
+
+/** Waits until nothing changes any more. Leases that end cause writes, so the members must catch up twice. */
+function awaitRest({ until, model, membership }: StoreRun, watches: readonly WatchClient[]): void {
   const upToDate = (): boolean =>
     membership.voters().length > 0 &&
     membership.voters().every(({ running }) => running?.member?.status().revision === model.revision);
@@ -153,6 +186,9 @@ export function storeScenario({ world, plan, until }: Run): void {
   until(() => model.list('', model.revision).every(({ lease }) => lease === 0), 30_000, 'all leases to end');
   until(() => watches.every(({ next }) => next > model.revision), 30_000, 'all watches to be up to date');
   until(upToDate, 20_000, 'all members to be up to date again');
+}
+
+function readFromAllVoters({ until, model, client, membership }: StoreRun): void {
   let read = 0;
   const last = membership.voters();
   for (const host of last) {
@@ -160,8 +196,11 @@ export function storeScenario({ world, plan, until }: Run): void {
     void client.read(host, { type: 'list', key: '', revision: model.revision, linearizable: false }).then(() => read++);
   }
   until(() => read === 2 * last.length, 20_000, 'the last reads');
-  ended = true;
+}
 
+function checkResults(run: StoreRun, watches: readonly WatchClient[], jumpedMs: number): void {
+  const { world, plan, cluster, model, client, leases, workload } = run;
+  const { finding } = world;
   const check = new HistoryCheck(model, finding);
   for (const call of client.transactions) check.transaction(call);
   for (const call of client.reads) check.read(call);
@@ -169,25 +208,14 @@ export function storeScenario({ world, plan, until }: Run): void {
     .filter(({ outcome }) => outcome.type === 'unknown')
     .map(({ request }) => request);
   check.everyRevision(client.transactions, unsettled, (revision) =>
-    leases.explains(model, revision, model.seenMsAt(revision), { jumpedMs: nemesis.jumpedMs, drift: plan.clockDrift }),
+    leases.explains(model, revision, model.seenMsAt(revision), { jumpedMs, drift: plan.clockDrift }),
   );
   for (const watch of watches) watch.check(model);
   for (const { host, member } of cluster.members()) {
     const { proposalsPending } = member.stats();
     if (proposalsPending > 5) finding(`${proposalsPending} proposals of member ${host.id} are still pending`);
   }
-  for (let i = 0; i < plan.keys; i++) {
-    const key = `r/${i}`;
-    const operations = workload.registers.filter(
-      (op) => op.key === key && (op.output !== undefined || op.input.type !== 'read'),
-    );
-    const verdict = checkLinearizability(registerModel, operations, 100_000);
-    trace.count(`linearizable ${verdict.linearizable}`);
-    if (verdict.linearizable === false)
-      finding(
-        `linearizability: ${key}: no valid order of its ${operations.length} operations; the longest partial order ends with ${JSON.stringify(verdict.longest.slice(-3))}`,
-      );
-  }
+  for (let i = 0; i < plan.keys; i++) checkRegister(world, workload.registers, `r/${i}`, 100_000);
 }
 
 function describeMessage(message: object): string {

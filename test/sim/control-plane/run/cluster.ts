@@ -96,7 +96,8 @@ export class Cluster {
   }
 
   async #supervise(daemon: Daemon): Promise<void> {
-    const name = `${daemon}-${++this.#started[daemon]}`;
+    this.#started[daemon]++;
+    const name = `${daemon}-${this.#started[daemon]}`;
     const link = new Link(name, this.#options);
     const stopping = new AbortController();
     const stop = (): void => stopping.abort();

@@ -19,8 +19,8 @@ import {
   type Violation,
 } from './rule.ts';
 
-/** Pairs of the actual and the right value, by their name. A missing number counts as 0. */
-type Facts = Record<string, readonly [actual: unknown, right: unknown]>;
+/** The values that a recount compares, by their name. A missing number counts as 0. */
+type Facts = Record<string, { readonly actual: unknown; readonly expected: unknown }>;
 
 const { pods, persistentVolumeClaims: claims, persistentVolumes: volumes } = api;
 
@@ -35,7 +35,10 @@ const recounts = new Map([
   recount(pods, pod),
   recount(api.services, service),
   recount(api.endpoints, (object, history) => ({
-    'has a Service': [history.get(api.services, object.metadata.name, object.metadata.namespace) !== undefined, true],
+    'has a Service': {
+      actual: history.get(api.services, object.metadata.name, object.metadata.namespace) !== undefined,
+      expected: true,
+    },
   })),
   recount(api.podDisruptionBudgets, budget),
   recount(api.resourceQuotas, quota),
@@ -64,9 +67,10 @@ export function checkEndState(history: History): Violation | undefined {
     const owner = ownerReferences.find(({ uid }) => !uids.has(uid));
     if (owner !== undefined) return violation('no owner is missing', `has lost ${owner.kind} ${owner.name}`);
     if (home && !history.get(api.namespaces, home)) return violation('no owner is missing', 'has lost its namespace');
-    for (const [name, [actual = 0, right]] of Object.entries(recounts.get(object.kind!)?.(object, history) ?? {})) {
+    const facts = recounts.get(object.kind!)?.(object, history) ?? {};
+    for (const [name, { actual = 0, expected }] of Object.entries(facts)) {
       const is = JSON.stringify(actual);
-      const should = JSON.stringify(right);
+      const should = JSON.stringify(expected);
       if (is !== should)
         return violation(`each ${object.kind} agrees with a recount`, `${name}: ${is} instead of ${should}`);
     }
@@ -108,19 +112,19 @@ type Replicated = api.ReplicaSet | api.ReplicationController | api.Deployment | 
 function replicaCounts({ metadata, status }: Replicated, own: Pod[]): Facts {
   const ready = own.filter(isReady).length;
   return {
-    observedGeneration: [status?.observedGeneration, metadata.generation],
-    replicas: [status?.replicas, own.length],
-    readyReplicas: [status?.readyReplicas, ready],
-    availableReplicas: [status?.availableReplicas, ready],
+    observedGeneration: { actual: status?.observedGeneration, expected: metadata.generation },
+    replicas: { actual: status?.replicas, expected: own.length },
+    readyReplicas: { actual: status?.readyReplicas, expected: ready },
+    availableReplicas: { actual: status?.availableReplicas, expected: ready },
   };
 }
 
 function replicaSet(set: api.ReplicaSet | api.ReplicationController, history: History): Facts {
   const own = history.ownedBy(pods, set).filter(isActive);
   return {
-    pods: [own.length, set.spec.replicas],
+    pods: { actual: own.length, expected: set.spec.replicas },
     ...replicaCounts(set, own),
-    ReplicaFailure: [isTrue(set, 'ReplicaFailure'), false],
+    ReplicaFailure: { actual: isTrue(set, 'ReplicaFailure'), expected: false },
   };
 }
 
@@ -137,7 +141,9 @@ function rollout(
     ({ metadata }) =>
       metadata.annotations?.['v'] === version || metadata.labels?.['pod-template-generation'] === generation,
   );
-  return own.every(isReady) ? { pods: [own.length, wanted], 'updated pods': [updated.length, wanted] } : {};
+  return own.every(isReady)
+    ? { pods: { actual: own.length, expected: wanted }, 'updated pods': { actual: updated.length, expected: wanted } }
+    : {};
 }
 
 function deployment(object: api.Deployment, history: History): Facts {
@@ -155,15 +161,17 @@ function statefulSet(set: api.StatefulSet, history: History): Facts {
 }
 
 function daemonSet(set: api.DaemonSet, history: History): Facts {
-  const own = history.ownedBy(pods, set).filter((one) => nodeNames.includes(targetNode(one)!));
+  const own = history.ownedBy(pods, set).filter((one) => nodeNames.some((name) => name === targetNode(one)));
   const { status } = set;
   return {
-    nodes: [new Set(own.map(targetNode)).size, nodeNames.length],
+    nodes: { actual: new Set(own.map(targetNode)).size, expected: nodeNames.length },
     ...rollout(set, own, nodeNames.length),
-    observedGeneration: [status?.observedGeneration, set.metadata.generation],
-    desiredNumberScheduled: [status?.desiredNumberScheduled, nodeNames.length],
-    currentNumberScheduled: [status?.currentNumberScheduled, nodeNames.length],
-    ...(own.length === nodeNames.length && { numberAvailable: [status?.numberAvailable, own.filter(isReady).length] }),
+    observedGeneration: { actual: status?.observedGeneration, expected: set.metadata.generation },
+    desiredNumberScheduled: { actual: status?.desiredNumberScheduled, expected: nodeNames.length },
+    currentNumberScheduled: { actual: status?.currentNumberScheduled, expected: nodeNames.length },
+    ...(own.length === nodeNames.length && {
+      numberAvailable: { actual: status?.numberAvailable, expected: own.filter(isReady).length },
+    }),
   };
 }
 
@@ -178,22 +186,21 @@ function job(object: api.Job, history: History): Facts {
   const count = (some: Pod[]): number => new Set(some.map(({ metadata }) => metadata.uid)).size;
   const succeeded = (some: Pod[]): number => count(some.filter((one) => one.status?.phase === 'Succeeded'));
   // A pod that ends while it is being deleted may count as succeeded, as failed, or not at all.
-  const clamped = Math.min(
-    Math.max(
-      status?.succeeded ?? 0,
-      isTrue(object, 'Failed') ? 0 : succeeded(own.filter((one) => isTracked(one, history))),
-    ),
-    succeeded(ever),
-  );
+  const atLeast = isTrue(object, 'Failed') ? 0 : succeeded(own.filter((one) => isTracked(one, history)));
+  const atMost = succeeded(ever);
+  const clamped = Math.min(Math.max(status?.succeeded ?? 0, atLeast), atMost);
   const counted = sum([status?.succeeded, status?.failed]);
   return {
-    'active pods': [active, isFinished(object) || spec.suspend ? 0 : Math.max(1, missing)],
-    active: [status?.active, active],
-    terminating: [status?.terminating, 0],
-    succeeded: [status?.succeeded, clamped],
-    'succeeded and failed': [counted, Math.min(counted, count(ever))],
-    uncountedTerminatedPods: [Object.values(status?.uncountedTerminatedPods ?? {}).flat(), []],
-    'has outlived its time to live': [isFinished(object) && spec.ttlSecondsAfterFinished !== undefined, false],
+    'active pods': { actual: active, expected: isFinished(object) || spec.suspend ? 0 : Math.max(1, missing) },
+    active: { actual: status?.active, expected: active },
+    terminating: { actual: status?.terminating, expected: 0 },
+    succeeded: { actual: status?.succeeded, expected: clamped },
+    'succeeded and failed': { actual: counted, expected: Math.min(counted, count(ever)) },
+    uncountedTerminatedPods: { actual: Object.values(status?.uncountedTerminatedPods ?? {}).flat(), expected: [] },
+    'has outlived its time to live': {
+      actual: isFinished(object) && spec.ttlSecondsAfterFinished !== undefined,
+      expected: false,
+    },
   };
 }
 
@@ -202,16 +209,19 @@ function cronJob(object: api.CronJob, history: History): Facts {
   const complete = own.filter((one) => isTrue(one, 'Complete')).length;
   const running = own.filter((one) => !isFinished(one)).map(({ metadata }) => metadata);
   return {
-    active: [sortedNames(object.status?.active), sortedNames(running)],
-    'complete Jobs': [complete, Math.min(complete, object.spec.successfulJobsHistoryLimit!)],
+    active: { actual: sortedNames(object.status?.active), expected: sortedNames(running) },
+    'complete Jobs': { actual: complete, expected: Math.min(complete, object.spec.successfulJobsHistoryLimit!) },
   };
 }
 
 function pod(object: Pod, history: History): Facts {
   const { spec, metadata, status } = object;
-  if (hasEnded(object)) return { finalizers: [metadata.finalizers ?? [], []] };
+  if (hasEnded(object)) return { finalizers: { actual: metadata.finalizers ?? [], expected: [] } };
   if (spec.nodeName)
-    return { Ready: [isReady(object), true], DisruptionTarget: [isTrue(object, 'DisruptionTarget'), false] };
+    return {
+      Ready: { actual: isReady(object), expected: true },
+      DisruptionTarget: { actual: isTrue(object, 'DisruptionTarget'), expected: false },
+    };
   const isPlain = !spec.affinity && !spec.containers[0]!.ports && spec.volumes?.every(({ projected }) => projected);
   const beside = (name: string): Pod[] =>
     history
@@ -222,11 +232,11 @@ function pod(object: Pod, history: History): Facts {
     requestedMillicores([object, ...beside(name)]) <=
       millicores(history.get(api.nodes, name)?.status?.allocatable?.['cpu']);
   return {
-    'reason of PodScheduled': [
-      status?.conditions?.find(({ type }) => type === 'PodScheduled')?.reason,
-      'Unschedulable',
-    ],
-    'is pending, with room on': [isPlain ? nodeNames.filter(fits) : [], []],
+    'reason of PodScheduled': {
+      actual: status?.conditions?.find(({ type }) => type === 'PodScheduled')?.reason,
+      expected: 'Unschedulable',
+    },
+    'is pending, with room on': { actual: isPlain ? nodeNames.filter(fits) : [], expected: [] },
   };
 }
 
@@ -234,15 +244,18 @@ function service(object: api.Service, history: History): Facts {
   const { name, namespace } = object.metadata;
   if (object.spec.selector === undefined) return {};
   const ready = selected(history, object, object.spec.selector).filter((one) => isActive(one) && isReady(one));
-  const right = ready.map(({ status }) => status!.podIP!).sort();
+  const readyIps = ready.map(({ status }) => status!.podIP!).sort();
   const slices = history.ownedBy(api.endpointSlices, object).flatMap((slice) => slice.endpoints ?? []);
   const subsets = history.get(api.endpoints, name, namespace)?.subsets ?? [];
   return {
-    EndpointSlices: [
-      slices.flatMap(({ addresses, conditions }) => (conditions?.ready ? addresses : ['not ready'])).sort(),
-      right,
-    ],
-    Endpoints: [subsets.flatMap(({ addresses = [] }) => addresses.map(({ ip }) => ip)).sort(), right],
+    EndpointSlices: {
+      actual: slices.flatMap(({ addresses, conditions }) => (conditions?.ready ? addresses : ['not ready'])).sort(),
+      expected: readyIps,
+    },
+    Endpoints: {
+      actual: subsets.flatMap(({ addresses = [] }) => addresses.map(({ ip }) => ip)).sort(),
+      expected: readyIps,
+    },
   };
 }
 
@@ -251,10 +264,13 @@ function budget(object: api.PodDisruptionBudget, history: History): Facts {
   const covered = selected(history, object, spec.selector?.matchLabels);
   const healthy = covered.filter((one) => isReady(one) && !isLeaving(one)).length;
   return {
-    expectedPods: [status?.expectedPods, covered.length],
-    currentHealthy: [status?.currentHealthy, healthy],
-    disruptionsAllowed: [status?.disruptionsAllowed, Math.max(0, healthy - Number(spec.minAvailable))],
-    disruptedPods: [status?.disruptedPods ?? {}, {}],
+    expectedPods: { actual: status?.expectedPods, expected: covered.length },
+    currentHealthy: { actual: status?.currentHealthy, expected: healthy },
+    disruptionsAllowed: {
+      actual: status?.disruptionsAllowed,
+      expected: Math.max(0, healthy - Number(spec.minAvailable)),
+    },
+    disruptedPods: { actual: status?.disruptedPods ?? {}, expected: {} },
   };
 }
 
@@ -262,24 +278,30 @@ function quota(object: api.ResourceQuota, history: History): Facts {
   const used = object.status?.used ?? {};
   const charged = history.list(pods, object).filter(isActive);
   return {
-    pods: [Number(used['pods']), charged.length],
-    millicores: [millicores(used['requests.cpu']), requestedMillicores(charged)],
-    services: [Number(used['services']), history.list(api.services, object).length],
+    pods: { actual: Number(used['pods']), expected: charged.length },
+    millicores: { actual: millicores(used['requests.cpu']), expected: requestedMillicores(charged) },
+    services: { actual: Number(used['services']), expected: history.list(api.services, object).length },
   };
 }
 
 /** There are no metrics, so only the limits apply. A Deployment without replicas is left alone. */
 function autoscaler({ metadata, spec }: api.HorizontalPodAutoscaler, history: History): Facts {
   const replicas = history.get(api.deployments, metadata.name, metadata.namespace)?.spec.replicas;
-  return replicas ? { replicas: [replicas, Math.min(Math.max(replicas, spec.minReplicas!), spec.maxReplicas)] } : {};
+  return replicas
+    ? { replicas: { actual: replicas, expected: Math.min(Math.max(replicas, spec.minReplicas!), spec.maxReplicas) } }
+    : {};
 }
 
 function claim({ metadata, spec, status }: api.PersistentVolumeClaim, history: History): Facts {
   const isBound = history.get(volumes, spec.volumeName)?.spec.claimRef?.uid === metadata.uid;
   const free = history.list(volumes).filter((one) => one.spec.storageClassName === 'static' && !one.spec.claimRef);
+  const unboundPhase = spec.volumeName ? 'Lost' : 'Pending';
   return {
-    phase: [status?.phase, isBound ? 'Bound' : spec.volumeName ? 'Lost' : 'Pending'],
-    'waits beside free volumes': [!spec.volumeName && spec.storageClassName === 'static' ? free.length : 0, 0],
+    phase: { actual: status?.phase, expected: isBound ? 'Bound' : unboundPhase },
+    'waits beside free volumes': {
+      actual: !spec.volumeName && spec.storageClassName === 'static' ? free.length : 0,
+      expected: 0,
+    },
   };
 }
 
@@ -294,27 +316,31 @@ function volume(object: api.PersistentVolume, history: History): Facts {
   const attached = history
     .list(api.volumeAttachments)
     .filter((one) => one.spec.source.persistentVolumeName === metadata.name);
+  const unboundPhase = spec.claimRef ? 'Released' : 'Available';
   return {
-    phase: [status?.phase, bound ? 'Bound' : spec.claimRef ? 'Released' : 'Available'],
-    'volume of its claim': [bound?.spec.volumeName ?? metadata.name, metadata.name],
-    'waits for its deletion': [!bound && spec.persistentVolumeReclaimPolicy === 'Delete', false],
-    attachments: [attached.length, spec.csi && users.length > 0 ? 1 : 0],
+    phase: { actual: status?.phase, expected: bound ? 'Bound' : unboundPhase },
+    'volume of its claim': { actual: bound?.spec.volumeName ?? metadata.name, expected: metadata.name },
+    'waits for its deletion': { actual: !bound && spec.persistentVolumeReclaimPolicy === 'Delete', expected: false },
+    attachments: { actual: attached.length, expected: spec.csi && users.length > 0 ? 1 : 0 },
   };
 }
 
 function node(object: api.Node): Facts {
   const hasKubelet = nodeNames.includes(object.metadata.name);
   return {
-    Ready: [isTrue(object, 'Ready'), hasKubelet],
-    'has taints': [(object.spec?.taints?.length ?? 0) > 0, !hasKubelet],
-    'has a range': [object.spec?.podCIDR !== undefined, true],
+    Ready: { actual: isTrue(object, 'Ready'), expected: hasKubelet },
+    'has taints': { actual: (object.spec?.taints?.length ?? 0) > 0, expected: !hasKubelet },
+    'has a range': { actual: object.spec?.podCIDR !== undefined, expected: true },
   };
 }
 
 function namespace({ metadata: { name } }: api.Namespace, history: History): Facts {
   return {
-    'has its service account': [history.get(api.serviceAccounts, 'default', name) !== undefined, true],
-    'has the CA': [history.get(api.configMaps, 'kube-root-ca.crt', name) !== undefined, true],
+    'has its service account': {
+      actual: history.get(api.serviceAccounts, 'default', name) !== undefined,
+      expected: true,
+    },
+    'has the CA': { actual: history.get(api.configMaps, 'kube-root-ca.crt', name) !== undefined, expected: true },
   };
 }
 

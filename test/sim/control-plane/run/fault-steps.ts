@@ -22,8 +22,9 @@ export function faultSteps(random: Random, resources: readonly Resource[], resta
   const client = resource.kind === 'Pod' && random.chance(0.1) ? 'nodes' : daemon;
   const seconds = random.pick([2, 10, 20, 20, 70]);
   const skip = random.pick([0, 0, 1, 2, 4]);
+  const extent = (times?: number): string => (times ? `${times} times after ${skip}` : `for ${seconds} s`);
   const inject = (fault: faults.Fault, times?: number): Step => ({
-    text: `${fault.name} for ${client} on ${resource.kind}, ${times ? `${times} times after ${skip}` : `for ${seconds} s`}`,
+    text: `${fault.name} for ${client} on ${resource.kind}, ${extent(times)}`,
     async run(cluster, history) {
       using injected = cluster.faults.inject({ client, kind: resource.kind, ...(times && { times, skip }) }, fault);
       await sleep((times ? waitingSeconds : seconds) * 1_000);
@@ -90,7 +91,10 @@ function atWrite(name: string, daemon: Daemon, resource: Resource, skip: number,
       const others = leader.link.intercept;
       let remaining = skip;
       leader.link.intercept = (request, send) => {
-        if (resourceOf(request) !== resource.plural || remaining-- !== 0) return others(request, send);
+        if (resourceOf(request) !== resource.plural) return others(request, send);
+        const isHit = remaining === 0;
+        remaining--;
+        if (!isHit) return others(request, send);
         history.count(`hit of ${name}`);
         history.note(`${name} hits ${request.method} ${request.path} of ${leader.name}`, true);
         return fault(leader, send);

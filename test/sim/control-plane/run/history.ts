@@ -60,7 +60,9 @@ export class History {
   record({ type, kv, previous }: WatchEvent): Write | undefined {
     if (!/^\/registry\/(?!events\/|masterleases\/|ranges\/)/.test(kv.key)) return undefined;
     const isRemoval = type === 'delete';
-    const object = JSON.parse(Buffer.from((isRemoval ? previous! : kv).value).toString()) as KubeObject;
+    const stored = isRemoval ? previous : kv;
+    if (stored === undefined) throw new Error(`the removal of ${kv.key} has no previous value`);
+    const object = JSON.parse(Buffer.from(stored.value).toString()) as KubeObject;
     const ofKind = this.#ofKind(object.kind!);
     const old = ofKind.get(keyOf(object));
     if (isRemoval) ofKind.delete(keyOf(object));
@@ -124,8 +126,9 @@ export class History {
   }
 
   #ofKind(kind: string): Map<string, KubeObject> {
-    if (!this.#objects.has(kind)) this.#objects.set(kind, new Map());
-    return this.#objects.get(kind)!;
+    const objects = this.#objects.get(kind) ?? new Map<string, KubeObject>();
+    this.#objects.set(kind, objects);
+    return objects;
   }
 }
 
@@ -142,7 +145,8 @@ export function withTime(atMs: number, text: string): string {
 }
 
 export function describeWrite({ writer: name, request, old, object, isRemoval }: Write): string {
-  const writer = request?.fate ? `${name} (${request.fate === 'lost' ? 'answer lost' : 'late'})` : name;
+  const fates = { lost: 'answer lost', late: 'late' };
+  const writer = request?.fate ? `${name} (${fates[request.fate]})` : name;
   if (old === undefined || isRemoval) return `${writer} ${isRemoval ? 'removes' : 'creates'} ${nameOf(object)}`;
   return `${writer} changes ${nameOf(object)}: ${changesOf(old, object).join(' ')}`;
 }

@@ -74,9 +74,12 @@ function invariant<T extends KubeObject>(rule: string, { kind }: api.Resource<T>
 }
 
 function unique<T extends KubeObject>(rule: string, resource: api.Resource<T>, valueOf: (object: T) => unknown) {
-  return invariant(rule, resource, ({ object }, history) =>
-    above(1, valueOf(object) ? history.list(resource).filter((other) => valueOf(other) === valueOf(object)) : []),
-  );
+  return invariant(rule, resource, ({ object }, history) => {
+    const value = valueOf(object);
+    if (!value) return [];
+    const holders = history.list(resource).filter((other) => valueOf(other) === value);
+    return above(1, holders);
+  });
 }
 
 function creationsOf(object: KubeObject, { writes }: History): Write[] {
@@ -84,6 +87,7 @@ function creationsOf(object: KubeObject, { writes }: History): Write[] {
   return writes.filter((write) => write.old === undefined && isSame(write.object));
 }
 
+/** Returns all of the objects if there are too many, and otherwise none. */
 function above<T>(limit: number, objects: T[]): T[] {
   return objects.length > limit ? objects : [];
 }
@@ -109,20 +113,16 @@ function overbookedNode({ old, object: pod }: Write<Pod>, history: History): Pod
   if (node === undefined || old?.spec.nodeName) return [];
   const placed = history.list(pods).filter((one) => one.spec.nodeName === pod.spec.nodeName && !hasEnded(one));
   if (requestedMillicores(placed) > millicores(node.status?.allocatable?.['cpu'])) return placed;
-  return above(
-    1,
-    placed.filter(({ spec }) => spec.containers[0]!.ports !== undefined),
-  );
+  const withPort = placed.filter(({ spec }) => spec.containers[0]!.ports !== undefined);
+  return above(1, withPort);
 }
 
 function surplusReplicas({ old, object: pod }: Write<Pod>, history: History): Pod[] {
   const set = history.ownerOf(replicaSets, pod) ?? history.ownerOf(api.replicationControllers, pod);
   if (old !== undefined || set === undefined) return [];
   const active = history.ownedBy(pods, set).filter((one) => isActive(one) && one.metadata.labels?.['app']);
-  return above(
-    largest(history, set, ({ spec }) => spec.replicas),
-    active,
-  );
+  const replicas = largest(history, set, ({ spec }) => spec.replicas);
+  return above(replicas, active);
 }
 
 function secondDaemonPod({ old, object: pod }: Write<Pod>, history: History): Pod[] {
@@ -143,20 +143,16 @@ function surplusOrdinal({ old, object: pod }: Write<Pod>, history: History): Pod
 function surplusJobPods({ old, object: pod }: Write<Pod>, history: History): Pod[] {
   const job = history.ownerOf(jobs, pod);
   if (old !== undefined || job === undefined) return [];
-  const tooParallel = above(
-    largest(history, job, ({ spec }) => spec.parallelism),
-    history.ownedBy(pods, job).filter(isActive),
-  );
-  return tooParallel.length > 0 ? tooParallel : above(job.spec.completions!, usefulPods(history, job));
+  const active = history.ownedBy(pods, job).filter(isActive);
+  if (active.length > largest(history, job, ({ spec }) => spec.parallelism)) return active;
+  return above(job.spec.completions!, usefulPods(history, job));
 }
 
 function secondPodOfIndex({ old, object: pod }: Write<Pod>, history: History): Pod[] {
   const job = history.ownerOf(jobs, pod);
   if (old !== undefined || job === undefined || indexOf(pod) === undefined) return [];
-  return above(
-    1,
-    usefulPods(history, job).filter((one) => indexOf(one) === indexOf(pod)),
-  );
+  const ofIndex = usefulPods(history, job).filter((one) => indexOf(one) === indexOf(pod));
+  return above(1, ofIndex);
 }
 
 /** Returns the pods of a Job that are active or have succeeded, without those that it has given up. */
@@ -194,10 +190,8 @@ function repeatedJob({ old, object: job, writer }: Write<Job>, history: History)
 function concurrentJobs({ old, object: job }: Write<Job>, history: History): Job[] {
   const cronJob = history.ownerOf(api.cronJobs, job);
   if (old !== undefined || cronJob?.spec.concurrencyPolicy !== 'Forbid') return [];
-  return above(
-    1,
-    history.ownedBy(jobs, cronJob).filter((one) => !isFinished(one) && !isLeaving(one)),
-  );
+  const running = history.ownedBy(jobs, cronJob).filter((one) => !isFinished(one) && !isLeaving(one));
+  return above(1, running);
 }
 
 function collectedTooEarly({ object, isRemoval }: Write<api.ConfigMap>, history: History): KubeObject[] {

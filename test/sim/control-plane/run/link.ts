@@ -42,7 +42,8 @@ export class Link {
   async connect(): Promise<Transport> {
     await sleep(1);
     if (performance.now() < this.#cutUntilMs) throw new ConnectionError('', 'the network is cut', { sent: false });
-    const connection = (this.#connection = await this.#options.connect());
+    const connection = await this.#options.connect();
+    this.#connection = connection;
     const request = connection.request.bind(connection);
     return Object.assign(connection, { request: (given: TransportRequest) => this.#exchange(given, request) });
   }
@@ -56,13 +57,15 @@ export class Link {
     const delayMs = (): number => 1 + random.tail(typicalDelayMs);
     const delivery: Delivery = { sender: this.#name, atMs: -1 };
     const send = async (): Promise<TransportResponse> => {
-      history.request = Object.assign(delivery, { atMs: performance.now() });
+      delivery.atMs = performance.now();
+      history.request = delivery;
       const response = await deliver(request);
       history.mix(`${this.#name} ${method} ${path} ${response.status}`, body);
       return response;
     };
     await sleep(delayMs());
-    const response = await (method === 'GET' ? send() : this.intercept(request, send)).catch((error: unknown) => {
+    const responding = method === 'GET' ? send() : this.intercept(request, send);
+    const response = await responding.catch((error: unknown) => {
       delivery.fate = delivery.atMs < 0 ? 'late' : 'lost';
       throw error;
     });

@@ -37,21 +37,37 @@ export function planSteps(random: Random, only: readonly string[] | undefined): 
   const steps: PlannedStep[] = [];
   let kind = kinds[0]!;
   for (let round = 0; round < rounds; round++) {
-    for (let count = 0, atMs = 0, actions = 2 + random.below(8); count < actions; count++) {
+    const actions = 2 + random.below(8);
+    let atMs = 0;
+    for (let count = 0; count < actions; count++) {
       if (random.chance(0.4)) kind = random.pick(kinds);
-      const related = [kind.resource, ...kind.related];
-      const [step, ...targets] = {
-        object: () => [objectStep(random, kind), ...related] as const,
-        dependent: () => [dependentStep(random, random.pick(related)), ...related] as const,
-        node: () => [nodeStep(random, busyNodes), nodes, pods] as const,
-        namespace: () => [namespaceStep(), namespaces, kind.resource] as const,
-      }[random.weighted(weights)]();
+      const { step, targets } = planAction(random, random.weighted(weights), kind, busyNodes);
       const faults = count === 0 || random.chance(0.3) ? faultSteps(random, targets as Resource[], restarts) : [];
       for (const one of [...faults, step]) steps.push({ ...one, index: steps.length, round, atMs });
       atMs += random.between(0, random.pick([50, 500, 2_000, 8_000]));
     }
   }
   return steps;
+}
+
+/** Returns a step of the user, and the resources at which a fault before it is aimed. */
+function planAction(
+  random: Random,
+  type: 'object' | 'dependent' | 'node' | 'namespace',
+  kind: Kind,
+  busyNodes: Set<string>,
+) {
+  const related = [kind.resource, ...kind.related];
+  switch (type) {
+    case 'object':
+      return { step: objectStep(random, kind), targets: related };
+    case 'dependent':
+      return { step: dependentStep(random, random.pick(related)), targets: related };
+    case 'node':
+      return { step: nodeStep(random, busyNodes), targets: [nodes, pods] };
+    case 'namespace':
+      return { step: namespaceStep(), targets: [namespaces, kind.resource] };
+  }
 }
 
 function kindsCalled(name: string): Kind[] {

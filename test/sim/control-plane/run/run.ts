@@ -51,7 +51,8 @@ export class Run {
   #violation: Violation | undefined;
 
   constructor(options: RunOptions) {
-    const { seed, kinds, steps } = (this.#options = options);
+    this.#options = options;
+    const { seed, kinds, steps } = options;
     const random = new Random(seed);
     const typicalDelayMs = random.pick([1, 5, 30]);
     this.#cluster = new Cluster({ seed, typicalDelayMs, history: this.#history }, (error) => this.crash(error));
@@ -60,14 +61,17 @@ export class Run {
 
   start(): void {
     this.#play().then(
-      () => (this.hasEnded = true),
+      () => {
+        this.hasEnded = true;
+      },
       (error: unknown) => this.crash(error),
     );
   }
 
   fail(violation: Violation | undefined): void {
+    if (violation === undefined) return;
     this.#violation ??= violation;
-    this.hasEnded ||= violation !== undefined;
+    this.hasEnded = true;
   }
 
   crash(error: unknown): void {

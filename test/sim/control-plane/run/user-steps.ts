@@ -12,7 +12,8 @@ const policies = ['Background', 'Background', 'Foreground', 'Orphan'] as const;
 export function objectStep(random: Random, kind: Kind): Step {
   const { resource } = kind;
   const name = random.pick([names[0]!, ...names]);
-  const namespace = resource.namespaced ? (random.chance(0.95) ? 'a' : 'default') : undefined;
+  let namespace: string | undefined;
+  if (resource.namespaced) namespace = random.chance(0.95) ? 'a' : 'default';
   const what = `${resource.kind} ${namespace ? `${namespace}/` : ''}${name}`;
   const fields = kind.create(random, name) as Partial<KubeObject>;
   const object = { ...fields, metadata: { ...fields.metadata, name, namespace } };
@@ -50,7 +51,10 @@ export function objectStep(random: Random, kind: Kind): Step {
   const step = steps[random.weighted({ patch: 12, delete: 2, replace: 4, attach: 1 })];
   return {
     text: `${step.text}, or create ${brief(fields)}`,
-    run: (cluster, history) => (history.get(resource, name, namespace) ? step.run : create)(cluster, history),
+    run(cluster, history) {
+      const exists = history.get(resource, name, namespace) !== undefined;
+      return exists ? step.run(cluster, history) : create(cluster, history);
+    },
   };
 }
 
@@ -62,8 +66,9 @@ export function dependentStep(random: Random, resource: Resource): Step {
     text: `${action} ${resource.kind} number ${position} from the newest`,
     async run({ user }, history) {
       const all = history.list(resource).filter(({ metadata }) => metadata.namespace === 'a');
-      if (all.length === 0) return undefined;
-      const { name, namespace } = all.toReversed()[position % all.length]!.metadata;
+      const chosen = all.toReversed()[position % all.length];
+      if (chosen === undefined) return undefined;
+      const { name, namespace } = chosen.metadata;
       const client = user.resource(resource);
       if (action === 'unlabel')
         return client.patch(name, { metadata: { labels: { app: null } } }, { type: 'merge', namespace });

@@ -1,3 +1,5 @@
+// These tests run in order: later ones use the state that earlier ones leave. Run the whole file, without -t.
+
 import { existsSync, mkdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { events, nodes, pods, type Pod, type ResourceRequirements } from '@wherry/api';

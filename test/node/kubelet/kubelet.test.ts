@@ -1,3 +1,5 @@
+// These tests run in order: later ones use the state that earlier ones leave. Run the whole file, without -t.
+
 import { configMaps, nodes, pods, secrets } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runtimeUnderTest } from '../../harness/node/containerd.ts';

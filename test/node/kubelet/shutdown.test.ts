@@ -1,6 +1,8 @@
+// These tests run in order: later ones use the state that earlier ones leave. Run the whole file, without -t.
+
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { getCondition, nodes, pods, type PodSpec } from '@wherry/api';
+import { getCondition, nodes, pods, readyCondition, type PodSpec } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { FakeLogind } from '../../../apps/kubelet/src/testing/fake-logind.ts';
 import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
@@ -34,7 +36,7 @@ function recording(name: string, onTerm: string): Partial<PodSpec> {
   };
 }
 
-const readiness = async () => getCondition((await node.client.resource(nodes).get('node')).status?.conditions, 'Ready');
+const readiness = async () => readyCondition(await node.client.resource(nodes).get('node'));
 
 test('a shutdown waits for the hooks and the end of pods, within a limit, and critical pods are last', async () => {
   const spec = {

@@ -1,3 +1,5 @@
+// These tests run in order: later ones use the state that earlier ones leave. Run the whole file, without -t.
+
 import { csiDrivers, csiNodes, nodes, secrets, statefulSets, storageClasses, tokenReviews } from '@wherry/api';
 import { expect, test } from 'vitest';
 import { target } from '../../harness/node/suite.ts';

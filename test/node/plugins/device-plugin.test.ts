@@ -1,3 +1,5 @@
+// These tests run in order: later ones use the state that earlier ones leave. Run the whole file, without -t.
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Container, type DaemonSet, daemonSets, nodes, type Pod, pods as allPods } from '@wherry/api';

@@ -126,7 +126,8 @@ function explainFailure(error: unknown): string {
   const code = 'code' in root && typeof root.code === 'string' ? root.code : '';
   if (code === 'ECONNREFUSED') {
     const { address, port } = root as { address?: string; port?: number };
-    const server = address === undefined ? 'server' : `${address.includes(':') ? `[${address}]` : address}:${port}`;
+    const host = address?.includes(':') ? `[${address}]` : address;
+    const server = host === undefined ? 'server' : `${host}:${port}`;
     return `The connection to the server ${server} was refused - did you specify the right host or port?`;
   }
   const unreachable = ['ENOTFOUND', 'EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT', 'ECONNRESET', 'EAI_AGAIN'];

@@ -49,9 +49,8 @@ function completionEntries(spec: CommandSpec, prefix: string): CompletionEntry[]
 }
 
 export function completionFlags(flags: Flags): string[] {
-  return Object.entries(flags).flatMap(([name, flag]) =>
-    flag.hidden ? [] : [`--${name}`, ...(flag.short ? [`-${flag.short}`] : [])],
-  );
+  const visible = Object.entries(flags).filter(([, flag]) => !flag.hidden);
+  return visible.flatMap(([name, { short }]) => (short ? [`--${name}`, `-${short}`] : [`--${name}`]));
 }
 
 export function flagsWithValue(flags: Flags): string[] {

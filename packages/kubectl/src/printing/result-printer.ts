@@ -1,7 +1,7 @@
 import { bool, string } from '@wherry/command-line';
 import { type ApiResource, singularName } from '../resources/api-resource.ts';
 import type { Unstructured } from '../resources/unstructured.ts';
-import type { DryRun } from '../resources/write-options.ts';
+import { dryRunSuffixes, type DryRun } from '../resources/write-options.ts';
 import { createPrinter, type Printer, type PrinterOptions } from './printer.ts';
 
 export const outputFlags = {
@@ -39,7 +39,7 @@ export class ResultPrinter {
   private constructor(printer: Printer | undefined, out: (text: string) => void, dryRun: DryRun) {
     this.#printer = printer;
     this.#out = out;
-    this.#suffix = dryRun === 'none' ? '' : dryRun === 'client' ? ' (dry run)' : ' (server dry run)';
+    this.#suffix = dryRunSuffixes[dryRun];
   }
 
   static async create(

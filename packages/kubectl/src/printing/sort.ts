@@ -1,5 +1,6 @@
 import { isNumeric } from '@wherry/apimachinery';
 import { parseRelaxedJsonPath } from '@wherry/apimachinery/json-path';
+import { ascending } from '@wherry/basics/compare';
 import { CliError } from '@wherry/command-line';
 import { formatGoValue } from '../templates/go-text.ts';
 import { findJsonPathValues } from '../templates/jsonpath.ts';
@@ -14,7 +15,7 @@ export function sortByPath<T>(items: readonly T[], path: string, objectOf: (item
 function compareValues(a: unknown, b: unknown): number {
   if (a === undefined || a === null) return b === undefined || b === null ? 0 : -1;
   if (b === undefined || b === null) return 1;
-  if (isNumeric(a) && isNumeric(b)) return a < b ? -1 : a > b ? 1 : 0;
+  if (isNumeric(a) && isNumeric(b)) return ascending(a, b);
   const left = formatGoValue(a);
   const right = formatGoValue(b);
   const x = quantity(left);
@@ -48,11 +49,14 @@ function quantity(text: string): number | undefined {
 
 /** Compares text in natural order, in which `pod-2` comes before `pod-10`. */
 export function naturalOrder(a: string, b: string): number {
-  const [left, right] = [a, b].map((text) => text.match(/\d+|\D+/g) ?? []) as unknown as [string[], string[]];
+  const digitsOrOthers = /\d+|\D+/g;
+  const left = a.match(digitsOrOthers) ?? [];
+  const right = b.match(digitsOrOthers) ?? [];
   for (let i = 0; i < Math.min(left.length, right.length); i++) {
-    const [x = '', y = ''] = [left[i], right[i]];
+    const x = left[i] ?? '';
+    const y = right[i] ?? '';
     const bothNumbers = /^\d/.test(x) && /^\d/.test(y);
-    const difference = bothNumbers ? Number(x) - Number(y) : x < y ? -1 : x > y ? 1 : 0;
+    const difference = bothNumbers ? Number(x) - Number(y) : ascending(x, y);
     if (difference !== 0) return difference;
   }
   return left.length - right.length;
@@ -62,6 +66,7 @@ export function naturalOrder(a: string, b: string): number {
 export function requireSortField(objects: readonly unknown[], path: string): void {
   const nodes = parseRelaxedJsonPath(path);
   if (objects.length === 0 || objects.some((object) => findJsonPathValues(nodes, object).length > 0)) return;
-  const shown = path.startsWith('{') ? path : `{${path.startsWith('.') ? '' : '.'}${path}}`;
+  const dotted = path.startsWith('.') ? path : `.${path}`;
+  const shown = path.startsWith('{') ? path : `{${dotted}}`;
   throw new CliError(`couldn't find any field with path ${JSON.stringify(shown)} in the list of objects`);
 }

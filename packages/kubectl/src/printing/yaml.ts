@@ -119,11 +119,16 @@ function analyze(value: string): { plain: boolean; singleQuoted: boolean; litera
 
 function literal(value: string, indent: number): string {
   const lines = value.split('\n');
-  const chompingIndicator = !value.endsWith('\n') ? '-' : /(?:^|\n)\n$/.test(value) ? '+' : '';
   if (value.endsWith('\n')) lines.pop();
   const hint = /^[ \n]/.test(value) ? '2' : '';
   const indentation = ' '.repeat(indent + 2);
-  return `|${hint}${chompingIndicator}\n${lines.map((line) => (line === '' ? '' : indentation + line)).join('\n')}`;
+  return `|${hint}${chompingIndicator(value)}\n${lines.map((line) => (line === '' ? '' : indentation + line)).join('\n')}`;
+}
+
+/** Returns YAML's mark for the line breaks at the end of a block: `-` keeps none, `+` all, and no mark one. */
+function chompingIndicator(value: string): string {
+  if (!value.endsWith('\n')) return '-';
+  return /(?:^|\n)\n$/.test(value) ? '+' : '';
 }
 
 const reservedWords = new Set(

@@ -8,6 +8,7 @@ export const overrideFlags = {
   overrides: string('An inline JSON override for the generated object.'),
 };
 
+/** Applies --overrides to a generated object. The flag cannot change its apiVersion or kind. */
 export async function applyOverrides(
   resource: ApiResource,
   object: Unstructured,
@@ -24,6 +25,7 @@ export async function applyOverrides(
   }
 }
 
+/** Applies a patch without a server. A strategic merge patch needs a schema, so it works only for built-in kinds. */
 export async function patchLocally(
   type: string,
   resource: ApiResource,

@@ -1,6 +1,8 @@
 import type { Container, Pod, PodTemplateSpec, ReplicaSet } from '@wherry/api';
+import { readyCondition } from '@wherry/api/pod-logic';
 import type { LabelSelector } from '@wherry/apimachinery';
 import { poll } from '@wherry/basics';
+import { ascending } from '@wherry/basics/compare';
 import { CliError, type Session } from '@wherry/command-line';
 import { parseResourceArguments } from './arguments.ts';
 import { serverResources } from './discovery.ts';
@@ -79,22 +81,25 @@ export function labelSelectorOf(object: Unstructured): string | undefined {
  * Among the rest, `logs` prefers the pod with the most restarts, and other commands the one with the fewest.
  */
 function byPreference(forLogs: boolean): (a: Pod, b: Pod) => number {
-  const ready = (pod: Pod): string =>
-    String(pod.status?.conditions?.find((c) => c.type === 'Ready' && c.status === 'True')?.lastTransitionTime ?? '~');
+  // A tilde sorts after every timestamp.
+  const never = '~';
+  const readySince = (pod: Pod): string => {
+    const condition = readyCondition(pod);
+    return condition?.status === 'True' ? (condition.lastTransitionTime ?? never) : never;
+  };
   // kubectl treats completed pods like running ones.
   const phase = (pod: Pod): number => Math.max(0, ['Running', 'Unknown', 'Pending'].indexOf(pod.status?.phase ?? ''));
   const restarts = (pod: Pod): number =>
     Math.max(0, ...(pod.status?.containerStatuses ?? []).map(({ restartCount }) => restartCount ?? 0));
-  const order = (a: string, b: string): number => (a === b ? 0 : a < b ? -1 : 1);
   const deleting = (pod: Pod): number => (forLogs || pod.metadata.deletionTimestamp === undefined ? 0 : 1);
   return (a, b) =>
     Number(!a.spec.nodeName) - Number(!b.spec.nodeName) ||
     phase(a) - phase(b) ||
-    Number(ready(a) === '~') - Number(ready(b) === '~') ||
+    Number(readySince(a) === never) - Number(readySince(b) === never) ||
     deleting(a) - deleting(b) ||
-    order(ready(a), ready(b)) ||
+    ascending(readySince(a), readySince(b)) ||
     (restarts(a) - restarts(b)) * (forLogs ? -1 : 1) ||
-    order(String(a.metadata.creationTimestamp ?? '~'), String(b.metadata.creationTimestamp ?? '~'));
+    ascending(String(a.metadata.creationTimestamp ?? never), String(b.metadata.creationTimestamp ?? never));
 }
 
 export const defaultContainerAnnotation = 'kubectl.kubernetes.io/default-container';
@@ -117,7 +122,8 @@ export function containersOf(pod: Pod): NamedContainer[] {
 }
 
 function containerTitle({ name, kind }: NamedContainer): string {
-  return kind === 'container' ? name : `${name} (${kind === 'init' ? 'init' : 'ephem'})`;
+  if (kind === 'container') return name;
+  return kind === 'init' ? `${name} (init)` : `${name} (ephem)`;
 }
 
 /**

@@ -10,6 +10,13 @@ export const dryRunFlag = {
 
 export type DryRun = 'none' | 'client' | 'server';
 
+/** The end of a result line, as in `pod/web deleted (dry run)`. */
+export const dryRunSuffixes: Readonly<Record<DryRun, string>> = {
+  none: '',
+  client: ' (dry run)',
+  server: ' (server dry run)',
+};
+
 export function parseDryRun(text: string): DryRun {
   if (text === 'none' || text === 'client' || text === 'server') return text;
   if (text === 'unchanged') return 'client';

@@ -1,4 +1,5 @@
 import { isNumeric } from '@wherry/apimachinery';
+import { ascending } from '@wherry/basics/compare';
 import { TemplateError } from './go-template-parser.ts';
 import { formatGoValue } from './go-text.ts';
 
@@ -73,7 +74,7 @@ function order(a: unknown, b: unknown): number {
   if (!(isNumeric(a) && isNumeric(b)) && !(typeof a === 'string' && typeof b === 'string')) {
     throw new TemplateError('incompatible types for comparison');
   }
-  return a < b ? -1 : a > b ? 1 : 0;
+  return ascending(a, b);
 }
 
 function formatGo(format: string, args: readonly unknown[]): string {

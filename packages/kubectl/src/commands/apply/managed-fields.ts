@@ -58,7 +58,8 @@ export function transferFieldOwnership(
       operation: 'Apply',
       ...(fieldsV1 ? { fieldsV1 } : {}),
     };
-    current = current.flatMap((entry) => (entry === target ? [newOwner] : isOld(entry) ? [] : [entry]));
+    const kept = current.filter((entry) => entry === target || !isOld(entry));
+    current = kept.map((entry) => (entry === target ? newOwner : entry));
   }
   return current === entries ? undefined : current;
 }

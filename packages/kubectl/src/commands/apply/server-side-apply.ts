@@ -53,7 +53,9 @@ export async function serverSideApply(
     return object;
   }
   try {
-    if (await migrate(object)) object = await patch(options.fieldManager, info.object);
+    if (await migrateOwners(session, info, path, options, object)) {
+      object = await patch(options.fieldManager, info.object);
+    }
   } catch (error) {
     options.warn(
       `Warning: server rejected managed fields migration to Server-Side Apply. This is non-fatal and will be retried next time you apply. Error: ${(error as Error).message}\n`,
@@ -76,29 +78,36 @@ export async function serverSideApply(
       metadata: { name, ...(namespace ? { namespace } : {}), annotations: { [lastAppliedAnnotation]: note } },
     });
   }
+}
 
-  async function migrate(applied: Unstructured): Promise<boolean> {
-    let live = applied;
-    const old = lastAppliedOwners(live, 'Update');
-    for (let attempt = 1; ; attempt++) {
-      const entries = transferFieldOwnership(managedFieldsOf(live), old, options.fieldManager);
-      if (!entries) return false;
-      try {
-        await session.request({
-          method: 'PATCH',
-          path,
-          query: writeQuery(options.dryRun, options.fieldManager),
-          contentType: 'application/json-patch+json',
-          body: [
-            { op: 'replace', path: '/metadata/managedFields', value: entries },
-            { op: 'replace', path: '/metadata/resourceVersion', value: live.metadata.resourceVersion },
-          ],
-        });
-        return true;
-      } catch (error) {
-        if (!isStatusReason(error, 'Conflict') || attempt >= maxAttempts) throw error;
-        live = await getObject(session, info);
-      }
+/** Gives the fields of client-side apply to the new field manager. Returns whether there were any. */
+async function migrateOwners(
+  session: Session,
+  info: ResourceInfo,
+  path: string,
+  options: ServerSideApplyOptions,
+  applied: Unstructured,
+): Promise<boolean> {
+  let live = applied;
+  const old = lastAppliedOwners(live, 'Update');
+  for (let attempt = 1; ; attempt++) {
+    const entries = transferFieldOwnership(managedFieldsOf(live), old, options.fieldManager);
+    if (!entries) return false;
+    try {
+      await session.request({
+        method: 'PATCH',
+        path,
+        query: writeQuery(options.dryRun, options.fieldManager),
+        contentType: 'application/json-patch+json',
+        body: [
+          { op: 'replace', path: '/metadata/managedFields', value: entries },
+          { op: 'replace', path: '/metadata/resourceVersion', value: live.metadata.resourceVersion },
+        ],
+      });
+      return true;
+    } catch (error) {
+      if (!isStatusReason(error, 'Conflict') || attempt >= maxAttempts) throw error;
+      live = await getObject(session, info);
     }
   }
 }

@@ -101,9 +101,10 @@ async function updateApproval(
     const now = `${new Date().toISOString().slice(0, 19)}Z`;
     const { type, reason, message } = decision;
     const next = { type, status: 'True', reason, message, lastUpdateTime: now };
+    const updated = conditions.map((condition) => (condition.type === type ? { ...condition, ...next } : condition));
     const status = {
       ...(object['status'] as object | undefined),
-      conditions: known ? conditions.map((c) => (c.type === type ? { ...c, ...next } : c)) : [...conditions, next],
+      conditions: known ? updated : [...conditions, next],
     };
     try {
       return await session.request<Unstructured>({

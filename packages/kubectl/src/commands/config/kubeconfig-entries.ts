@@ -32,7 +32,7 @@ export function setKubeconfigEntry(
     else value[field] = next;
   }
   const after: Entry = { ...before, name, [key]: value };
-  const list = before ? entries.map((e) => (e === before ? after : e)) : [...entries, after];
+  const list = before ? entries.with(entries.indexOf(before), after) : [...entries, after];
   return { ...file, [section]: list };
 }
 

@@ -60,8 +60,11 @@ export const setCredentials = defineCommand({
       const user = file.users?.find((entry) => entry.name === name)?.user;
       const exec = execPlugin(user?.exec ?? undefined, flags);
       const provider = authProvider(user?.['auth-provider'], flags['auth-provider'], flags['auth-provider-arg']);
-      const more = { ...(exec ? { exec } : {}), ...(provider ? { 'auth-provider': provider } : {}) };
-      return setKubeconfigEntry(file, 'users', name, { ...fields, ...more });
+      return setKubeconfigEntry(file, 'users', name, {
+        ...fields,
+        ...(exec ? { exec } : {}),
+        ...(provider ? { 'auth-provider': provider } : {}),
+      });
     });
     invocation.out(`User ${JSON.stringify(name)} set.\n`);
   },

@@ -32,12 +32,13 @@ export interface DebugPod {
 
 function newContainer(request: DebugRequest, name: string): Container {
   const { command, argumentsOnly, env, pullPolicy } = request;
+  const commandField = argumentsOnly ? 'args' : 'command';
   return {
     name,
     image: request.image,
     ...(env.length > 0 ? { env: [...env] } : {}),
     ...(pullPolicy ? { imagePullPolicy: pullPolicy } : {}),
-    ...(command.length > 0 ? { [argumentsOnly ? 'args' : 'command']: [...command] } : {}),
+    ...(command.length > 0 ? { [commandField]: [...command] } : {}),
     ...(request.stdin ? { stdin: true } : {}),
     ...(request.tty ? { tty: true } : {}),
     terminationMessagePolicy: 'File',
@@ -113,17 +114,10 @@ export function copyPodForDebugging(original: Pod, request: DebugRequest, newNam
 }
 
 function changeContainer(container: Container, request: DebugRequest): Container {
-  const { command: own, args, stdin: _stdin, tty: _tty, ...rest } = container;
-  const { command, argumentsOnly } = request;
-  const words =
-    command.length === 0
-      ? { ...(own ? { command: own } : {}), ...(args ? { args } : {}) }
-      : argumentsOnly
-        ? { ...(own ? { command: own } : {}), args: [...command] }
-        : { command: [...command] };
+  const { command: _command, args: _args, stdin: _stdin, tty: _tty, ...rest } = container;
   return {
     ...rest,
-    ...words,
+    ...commandLineOf(container, request),
     ...(request.env.length > 0 ? { env: [...request.env] } : {}),
     ...(request.image ? { image: request.image } : {}),
     ...(request.pullPolicy ? { imagePullPolicy: request.pullPolicy } : {}),
@@ -185,4 +179,15 @@ function merge(into: unknown, from: unknown, field = ''): unknown {
 
 function isMap(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** A requested command replaces both command and arguments of a container, except with --arguments-only. */
+function commandLineOf(container: Container, request: DebugRequest): Pick<Container, 'command' | 'args'> {
+  const isRequested = request.command.length > 0;
+  if (isRequested && !request.argumentsOnly) return { command: [...request.command] };
+  const args = isRequested ? [...request.command] : container.args;
+  return {
+    ...(container.command ? { command: container.command } : {}),
+    ...(args ? { args } : {}),
+  };
 }

@@ -40,11 +40,8 @@ export function applyDebugProfile(
     case 'copy':
       return profile === 'legacy' ? withoutLabels(own) : shareProcesses(removeProbesAndLabels(own, keep));
     case 'node':
-      return ['legacy', 'general', 'sysadmin'].includes(profile)
-        ? useHostNamespaces(mountHostFiles(own, name))
-        : profile === 'netadmin'
-          ? useHostNamespaces(own)
-          : own;
+      if (['legacy', 'general', 'sysadmin'].includes(profile)) return useHostNamespaces(mountHostFiles(own, name));
+      return profile === 'netadmin' ? useHostNamespaces(own) : own;
   }
 
   function securityOf(container: AnyContainer, of: DebugProfileName): AnyContainer {

@@ -105,12 +105,13 @@ function buildPod(name: string, command: readonly string[], given: PodFlags): Re
   const port = Number(given.port);
   if (given.port && !(Number.isInteger(port) && port > 0 && port < 65536))
     throw new CliError(`invalid port: ${given.port}`);
+  const commandField = given.command ? 'command' : 'args';
   return {
     metadata: { ...(annotations ? { annotations } : {}), labels },
     spec: {
       containers: [
         {
-          ...(command.length > 0 ? { [given.command ? 'command' : 'args']: command } : {}),
+          ...(command.length > 0 ? { [commandField]: command } : {}),
           ...(env.length > 0 ? { env } : {}),
           image: given.image,
           ...(given['image-pull-policy'] ? { imagePullPolicy: given['image-pull-policy'] } : {}),

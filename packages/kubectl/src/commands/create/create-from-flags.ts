@@ -79,11 +79,8 @@ export async function createFromFlags(
   const { metadata, ...fields } = rest as { metadata?: Unstructured['metadata'] };
   const requested = session.flags.namespace;
   // A dry run shows the namespace only if --namespace is given, so that it works without a kubeconfig.
-  const namespace = !resource.namespaced
-    ? undefined
-    : dryRun === 'client'
-      ? requested || undefined
-      : await session.namespace();
+  let namespace: string | undefined;
+  if (resource.namespaced) namespace = dryRun === 'client' ? requested || undefined : await session.namespace();
   const generated: Unstructured = {
     apiVersion: apiVersionOf(resource),
     kind: resource.kind,

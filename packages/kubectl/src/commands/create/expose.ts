@@ -114,11 +114,12 @@ function portsOf(object: Unstructured, flags: PortFlags): Record<string, unknown
   const numbers = flags.port ? flags.port.split(',').map(readPort) : known.map((p) => p.port);
   if (numbers.length === 0) throw new CliError("couldn't find port via --port flag or introspection");
   const target = flags['target-port'];
+  const numberOrName = /^\d+$/.test(target) ? Number(target) : target;
   return numbers.map((port, i) => ({
     ...(numbers.length > 1 ? { name: `port-${i + 1}` } : {}),
     port,
     protocol: flags.protocol || known.find((p) => p.port === port)?.protocol || 'TCP',
-    targetPort: target === '' ? port : /^\d+$/.test(target) ? Number(target) : target,
+    targetPort: target === '' ? port : numberOrName,
   }));
 }
 

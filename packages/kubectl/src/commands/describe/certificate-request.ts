@@ -4,6 +4,7 @@ import { readCertificateRequest, readRequestSubject } from '@wherry/pki/certific
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { formatLocalTime, formatSelector, type DescriptionWriter } from './description-writer.ts';
 
+// The attributes of a subject, by their short names or their object identifiers in X.520.
 const serialNumber = '2.5.4.5';
 const attributes = {
   Organization: 'O',

@@ -171,7 +171,8 @@ function writeMounts(writer: DescriptionWriter, container: Container): void {
   const mounts = (container.volumeMounts ?? []).toSorted((a, b) => (a.mountPath < b.mountPath ? -1 : 1));
   writer.line(2, `Mounts:${mounts.length === 0 ? '\t<none>' : ''}`);
   for (const { mountPath, name, readOnly, subPath } of mounts) {
-    const flags = [readOnly ? 'ro' : 'rw', ...(subPath ? [`path=${JSON.stringify(subPath)}`] : [])];
+    const flags: string[] = [readOnly ? 'ro' : 'rw'];
+    if (subPath) flags.push(`path=${JSON.stringify(subPath)}`);
     writer.line(3, `${mountPath} from ${name} (${flags.join(',')})`);
   }
   const devices = (container.volumeDevices ?? []).toSorted((a, b) => (a.devicePath < b.devicePath ? -1 : 1));

@@ -50,12 +50,13 @@ wherry describe pods -l app=web`,
       const location = flags['all-namespaces'] ? '' : ` in ${await session.namespace()} namespace.`;
       invocation.err(`No resources found${location}\n`);
     }
-    let printed = 0;
+    let separator = '';
     for (const { info, object } of found) {
       const subject = { session, resource: info.resource, object, now: invocation.io.now() };
       try {
         const text = await describeObject(subject, showEvents);
-        invocation.out(byPrefix ? `${text}\n` : (printed++ === 0 ? '' : '\n\n') + text);
+        invocation.out(byPrefix ? `${text}\n` : separator + text);
+        separator = '\n\n';
       } catch (error) {
         errors.push(error);
       }

@@ -171,8 +171,10 @@ async function eventsAbout(subject: Subject): Promise<Event[]> {
   const { name, uid, annotations } = subject.object.metadata;
   // The kubelet's events about a static pod contain the UID that the mirror pod has in this annotation.
   const staticUid = annotations?.['kubernetes.io/config.mirror'];
+  const uids = [uid];
   // Events of a node contain its UID if a controller created them, but its name if the kubelet did.
-  const uids = subject.object.kind === 'Node' ? [uid, name] : [uid, ...(staticUid ? [staticUid] : [])];
+  if (subject.object.kind === 'Node') uids.push(name);
+  else if (staticUid) uids.push(staticUid);
   return (await Promise.all(uids.map((known) => eventsOf(subject, known)))).flat();
 }
 

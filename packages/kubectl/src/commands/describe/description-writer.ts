@@ -123,17 +123,11 @@ export function formatLabelSelector(selector: unknown): string {
     matchLabels?: Record<string, string>;
     matchExpressions?: { key: string; operator: string; values?: string[] }[];
   };
-  const words: Record<string, string> = { In: 'in', NotIn: 'notin' };
   const parts = [
     ...Object.entries(matchLabels).map(([key, value]) => ({ key, text: `${key}=${value}` })),
     ...matchExpressions.map(({ key, operator, values = [] }) => ({
       key,
-      text:
-        operator === 'Exists'
-          ? key
-          : operator === 'DoesNotExist'
-            ? `!${key}`
-            : `${key} ${words[operator] ?? operator} (${values.toSorted().join(',')})`,
+      text: formatRequirement(key, operator, values),
     })),
   ];
   if (parts.length === 0) return '<none>';
@@ -141,4 +135,11 @@ export function formatLabelSelector(selector: unknown): string {
     .toSorted((a, b) => (a.key < b.key ? -1 : 1))
     .map((p) => p.text)
     .join(',');
+}
+
+function formatRequirement(key: string, operator: string, values: readonly string[]): string {
+  if (operator === 'Exists') return key;
+  if (operator === 'DoesNotExist') return `!${key}`;
+  const keywords: Record<string, string> = { In: 'in', NotIn: 'notin' };
+  return `${key} ${keywords[operator] ?? operator} (${values.toSorted().join(',')})`;
 }

@@ -1,4 +1,5 @@
 import type { Event } from '@wherry/api';
+import { ascending } from '@wherry/basics/compare';
 import { ageOf } from '@wherry/command-line';
 import type { DescriptionWriter } from './description-writer.ts';
 
@@ -10,9 +11,7 @@ export function writeEvents(writer: DescriptionWriter, events: readonly Event[],
   }
   writer.add('Events:\n  Type\tReason\tAge\tFrom\tMessage\n');
   writer.line(1, '----\t------\t----\t----\t-------');
-  for (const event of events.toSorted((a, b) =>
-    lastEventTime(a) < lastEventTime(b) ? -1 : lastEventTime(a) > lastEventTime(b) ? 1 : 0,
-  )) {
+  for (const event of events.toSorted((a, b) => ascending(lastEventTime(a), lastEventTime(b)))) {
     const from = event.source?.component || event.reportingComponent || '';
     const { fieldPath } = event.involvedObject;
     const message = `${fieldPath ? `${fieldPath}: ` : ''}${(event.message ?? '').trim()}`;

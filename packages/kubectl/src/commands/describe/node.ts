@@ -65,7 +65,11 @@ function writeTaints(
   writer.add('Taints:\t');
   if (taints.length === 0) writer.add('<none>\n');
   const sorted = taints.toSorted((a, b) => (a.effect + a.key < b.effect + b.key ? -1 : 1));
-  sorted.forEach((t, i) => writer.add(`${i === 0 ? '' : '\t'}${t.key}${t.value ? `=${t.value}` : ''}:${t.effect}\n`));
+  for (const [index, { key, value, effect }] of sorted.entries()) {
+    const indent = index === 0 ? '' : '\t';
+    const pair = value ? `${key}=${value}` : key;
+    writer.add(`${indent}${pair}:${effect}\n`);
+  }
 }
 
 function writeLease(writer: DescriptionWriter, lease: Lease | Error): void {

@@ -40,14 +40,18 @@ export function writeTolerations(
   writer.add(`${title}:\t`);
   if (!tolerations?.length) writer.add('<none>\n');
   const sorted = (tolerations ?? []).toSorted((a, b) => ((a.key ?? '') < (b.key ?? '') ? -1 : 1));
-  sorted.forEach((t, i) => {
-    const value = t.value ? `=${t.value}` : '';
-    const effect = t.effect ? `:${t.effect}` : '';
-    const exists = t.operator === 'Exists' && !t.value ? `${t.key || t.effect ? ' ' : ''}op=Exists` : '';
-    const seconds =
-      t.tolerationSeconds === undefined || t.tolerationSeconds === null ? '' : ` for ${t.tolerationSeconds}s`;
-    writer.add(`${i === 0 ? '' : '\t'}${t.key ?? ''}${value}${effect}${exists}${seconds}\n`);
-  });
+  for (const [index, toleration] of sorted.entries()) {
+    writer.add(`${index === 0 ? '' : '\t'}${formatToleration(toleration)}\n`);
+  }
+}
+
+function formatToleration({ key, value, effect, operator, tolerationSeconds }: Toleration): string {
+  let text = key ?? '';
+  if (value) text += `=${value}`;
+  if (effect) text += `:${effect}`;
+  if (operator === 'Exists' && !value) text += text === '' ? 'op=Exists' : ' op=Exists';
+  if (tolerationSeconds !== undefined && tolerationSeconds !== null) text += ` for ${tolerationSeconds}s`;
+  return text;
 }
 
 export function writeSpreadConstraints(writer: DescriptionWriter, level: number, spec: PodSpec): void {

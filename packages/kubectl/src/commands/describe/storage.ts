@@ -20,7 +20,8 @@ export function describeStorageClass(writer: DescriptionWriter, object: Unstruct
   writer.line(0, `Provisioner:\t${storageClass.provisioner}`);
   writer.line(0, `Parameters:\t${formatSelector(storageClass.parameters)}`);
   const expansion = storageClass.allowVolumeExpansion;
-  writer.line(0, `AllowVolumeExpansion:\t${expansion === undefined ? '<unset>' : expansion ? 'True' : 'False'}`);
+  if (expansion === undefined) writer.line(0, 'AllowVolumeExpansion:\t<unset>');
+  else writer.line(0, `AllowVolumeExpansion:\t${expansion ? 'True' : 'False'}`);
   if (!storageClass.mountOptions?.length) writer.line(0, 'MountOptions:\t<none>');
   else writer.line(0, 'MountOptions:');
   for (const option of storageClass.mountOptions ?? []) writer.line(1, option);

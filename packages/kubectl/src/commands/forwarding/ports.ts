@@ -105,13 +105,13 @@ function rejectUdp(args: readonly string[], pod: Pod, service: Service | undefin
   const tcp = of('TCP');
   for (const arg of args) {
     const remote = arg.split(':').at(-1) ?? '';
-    const number = isNumber(remote)
-      ? Number(remote)
-      : service
-        ? servicePort(service, remote)
-        : remote === ''
-          ? 0
-          : podPort(pod, remote);
+    const number = portNumber(remote, pod, service);
     if (udp.has(number) && !tcp.has(number)) throw new CliError(`UDP protocol is not supported for ${remote}`);
   }
+}
+
+function portNumber(numberOrName: string, pod: Pod, service: Service | undefined): number {
+  if (isNumber(numberOrName)) return Number(numberOrName);
+  if (service) return servicePort(service, numberOrName);
+  return numberOrName === '' ? 0 : podPort(pod, numberOrName);
 }

@@ -60,9 +60,7 @@ export async function serveProxy(client: RestClient, options: ProxyOptions): Pro
     server.listen(options.listen, done);
   });
   const at = server.address() as AddressInfo | string;
-  options.onListening(
-    typeof at === 'string' ? at : `${at.family === 'IPv6' ? `[${at.address}]` : at.address}:${at.port}`,
-  );
+  options.onListening(typeof at === 'string' ? at : formatAddress(at));
   await new Promise<void>((done) => {
     const stop = (): void => {
       server.close(() => done());
@@ -210,4 +208,8 @@ async function indexOf(directory: string): Promise<string | undefined> {
   const index = join(directory, 'index.html');
   const found = await stat(index).catch(() => undefined);
   return found?.isFile() && (await realpath(index)).startsWith(directory + sep) ? index : undefined;
+}
+
+function formatAddress({ family, address, port }: AddressInfo): string {
+  return family === 'IPv6' ? `[${address}]:${port}` : `${address}:${port}`;
 }

@@ -1,5 +1,6 @@
 import type { Event } from '@wherry/api';
 import { nameSelector } from '@wherry/apimachinery';
+import { ascending } from '@wherry/basics/compare';
 import {
   alignColumns,
   bool,
@@ -63,7 +64,7 @@ export const events = defineCommand({
     const objects = await listObjects(session, resource, { namespace, fieldSelector, chunkSize: flags['chunk-size'] });
     const items = (objects as unknown as Event[])
       .filter(isWanted)
-      .toSorted((a, b) => (lastEventTime(a) < lastEventTime(b) ? -1 : lastEventTime(a) > lastEventTime(b) ? 1 : 0));
+      .toSorted((a, b) => ascending(lastEventTime(a), lastEventTime(b)));
     if (items.length === 0)
       invocation.err(namespace === undefined ? 'No events found.\n' : `No events found in ${namespace} namespace.\n`);
     else out(printer?.print({ apiVersion: 'v1', kind: 'EventList', metadata: {}, items }) ?? toTable(items));

@@ -22,7 +22,8 @@ export async function watchObjects(invocation: GetInvocation): Promise<void> {
   }
   const resource = lists[0] ?? infos[0]?.resource;
   if (!resource) throw new CliError('you may only specify a single resource type');
-  const scope = infos[0] ? infos[0].namespace : resource.namespaced ? namespace : undefined;
+  const listScope = resource.namespaced ? namespace : undefined;
+  const scope = infos[0] ? infos[0].namespace : listScope;
   const path = resourcePath(resource, scope);
   const name = infos[0]?.name;
   const query: Record<string, string | undefined> = {

@@ -156,7 +156,8 @@ function jsonPathCondition(text: string): ObjectCondition {
       `jsonpath wait format must be --for=jsonpath='{.status.readyReplicas}'=3 or --for=jsonpath='{.status.readyReplicas}'`,
     );
   try {
-    const braced = path.startsWith('{') ? path : `{${path.startsWith('.') ? path : `.${path}`}}`;
+    const dotted = path.startsWith('.') ? path : `.${path}`;
+    const braced = path.startsWith('{') ? path : `{${dotted}}`;
     const nodes = parseJsonPathTemplate(braced);
     const expected = value?.replace(/^'(.*)'$|^"(.*)"$/s, '$1$2');
     return (object) => {

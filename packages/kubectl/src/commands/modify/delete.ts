@@ -16,7 +16,7 @@ import type { ResourceInfo } from '../../resources/read-objects.ts';
 import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import { fieldAt, type Unstructured } from '../../resources/unstructured.ts';
 import { maxWaitMs, readLines, watchObjectUntil } from '../../resources/watch.ts';
-import { type DryRun, dryRunFlag, parseCascade, parseDryRun } from '../../resources/write-options.ts';
+import { dryRunFlag, parseCascade, parseDryRun, dryRunSuffixes, type DryRun } from '../../resources/write-options.ts';
 
 const deleteFlags = {
   ...selectionFlags,
@@ -62,7 +62,8 @@ async function runDelete(invocation: Invocation<typeof deleteFlags>): Promise<vo
   const dryRun = parseDryRun(flags['dry-run']);
   if (flags.raw) {
     if (flags.interactive) throw new CliError('--interactive can not be used with --raw');
-    const path = dryRun === 'none' ? flags.raw : `${flags.raw}${flags.raw.includes('?') ? '&' : '?'}dryRun=All`;
+    const separator = flags.raw.includes('?') ? '&' : '?';
+    const path = dryRun === 'none' ? flags.raw : `${flags.raw}${separator}dryRun=All`;
     invocation.out(String(JSON.stringify(await session.request({ method: 'DELETE', path }))));
     return;
   }
@@ -166,7 +167,7 @@ function uidOf(answer: Unstructured): string | undefined {
 function resultText(info: ResourceInfo, output: string, forced: boolean, dryRun: DryRun): string {
   const type = singularName(info.resource);
   if (output === 'name') return `${type}/${info.name}\n`;
-  const suffix = dryRun === 'none' ? '' : dryRun === 'client' ? ' (dry run)' : ' (server dry run)';
+  const suffix = dryRunSuffixes[dryRun];
   const location = info.namespace ? ` from ${info.namespace} namespace` : '';
   return `${type} ${JSON.stringify(info.name)} ${forced ? 'force deleted' : 'deleted'}${location}${suffix}\n`;
 }

@@ -71,7 +71,8 @@ async function editObject(
   const asJson = flags.output === 'json';
   const directory = await mkdtemp(join(tmpdir(), 'wherry-edit-'));
   const file = join(directory, `${info.resource.plural}-${info.name}.${asJson ? 'json' : 'yaml'}`);
-  let body = asJson ? toJson(original) : (flags.output === 'kyaml' ? toKyaml : toYaml)(original);
+  const formatYaml = flags.output === 'kyaml' ? toKyaml : toYaml;
+  let body = asJson ? toJson(original) : formatYaml(original);
   let problem = '';
   let keep = false;
   try {

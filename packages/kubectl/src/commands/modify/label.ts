@@ -66,8 +66,9 @@ wherry ${name} pods web status-`,
           const patch = {
             metadata: { [field]: difference(old, next), ...(resourceVersion ? { resourceVersion } : {}) },
           };
-          const answer =
-            same && name === 'label' ? before : local || list || dryRun === 'client' ? after : await send(info, patch);
+          let answer = after;
+          if (same && name === 'label') answer = before;
+          else if (!local && !list && dryRun !== 'client') answer = await send(info, patch);
           // With --list, `annotate` prints the annotations after the change, whereas `label` prints the labels before
           // it.
           if (list && name === 'annotate') for (const [key, value] of sorted(next)) invocation.out(`${key}=${value}\n`);
@@ -125,7 +126,8 @@ function resultVerb(old: Values, next: Values, name: string, done: string): stri
   if (name === 'annotate') return done;
   const added = Object.keys(next).some((key) => next[key] !== old[key]);
   const removed = Object.keys(old).some((key) => !(key in next));
-  return added && removed ? 'modified' : added ? done : 'unlabeled';
+  if (!added) return 'unlabeled';
+  return removed ? 'modified' : done;
 }
 
 function difference(old: Values, next: Values): Record<string, string | null> {

@@ -73,16 +73,17 @@ wherry replace --force -f job.yaml`,
       try {
         const saveConfig = flags['save-config'] || hasLastApplied(info.object);
         const body = saveConfig ? withLastApplied(info.object) : info.object;
-        const after = flags.force
-          ? await replaceByForce(invocation, info, body)
-          : dryRun === 'client'
-            ? body
-            : await session.request<Unstructured>({
-                method: 'PUT',
-                path: resourcePath(info.resource, info.namespace, info.name, flags.subresource || undefined),
-                query: writeQuery(dryRun, flags['field-manager'], flags.validate),
-                body: await withCurrentVersion(invocation, info, body),
-              });
+        let after = body;
+        if (flags.force) {
+          after = await replaceByForce(invocation, info, body);
+        } else if (dryRun !== 'client') {
+          after = await session.request<Unstructured>({
+            method: 'PUT',
+            path: resourcePath(info.resource, info.namespace, info.name, flags.subresource || undefined),
+            query: writeQuery(dryRun, flags['field-manager'], flags.validate),
+            body: await withCurrentVersion(invocation, info, body),
+          });
+        }
         resultPrinter.print(info.resource, after, 'replaced');
       } catch (error) {
         errors.push(addSourceToError(error, 'replacing', info.source));

@@ -26,7 +26,7 @@ import {
 } from '../../resources/read-objects.ts';
 import { requireResource, listTargets } from '../../resources/select.ts';
 import { fieldAt } from '../../resources/unstructured.ts';
-import { type DryRun, dryRunFlag, parseDryRun } from '../../resources/write-options.ts';
+import { dryRunFlag, parseDryRun, dryRunSuffixes, type DryRun } from '../../resources/write-options.ts';
 import { planDrain } from './drain-plan.ts';
 
 const nodeFlags = {
@@ -62,7 +62,7 @@ async function setUnschedulable(
   const { session, out } = invocation;
   const node = await getObject(session, info);
   const word = unschedulable ? 'cordoned' : 'uncordoned';
-  const suffix = dryRun === 'none' ? '' : dryRun === 'client' ? ' (dry run)' : ' (server dry run)';
+  const suffix = dryRunSuffixes[dryRun];
   if (Boolean(fieldAt(node, 'spec', 'unschedulable')) === unschedulable) {
     out(`node/${info.name} already ${word}${suffix}\n`);
     return;
@@ -136,9 +136,7 @@ export const drain = defineCommand({
     for (const info of infos) {
       try {
         await drainNode(invocation, info, dryRun);
-        invocation.out(
-          `node/${info.name} drained${dryRun === 'none' ? '' : dryRun === 'client' ? ' (dry run)' : ' (server dry run)'}\n`,
-        );
+        invocation.out(`node/${info.name} drained${dryRunSuffixes[dryRun]}\n`);
       } catch (error) {
         const reason = (error as Error).message;
         invocation.err(

@@ -95,6 +95,6 @@ export function changeTaints(
   }
   const added = set.some((taint) => !old.some((other) => same(taint, other)));
   const changed = set.some((taint) => old.some((other) => same(taint, other)));
-  const operation = changed || (added && remove.length > 0) ? 'modified' : remove.length > 0 ? 'untainted' : 'tainted';
-  return { taints, operation };
+  if (changed || (added && remove.length > 0)) return { taints, operation: 'modified' };
+  return { taints, operation: remove.length > 0 ? 'untainted' : 'tainted' };
 }

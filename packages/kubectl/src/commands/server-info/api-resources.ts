@@ -1,3 +1,4 @@
+import { ascending } from '@wherry/basics/compare';
 import { bool, CliError, defineCommand, alignColumns, list, string, tableLayout } from '@wherry/command-line';
 import { createPrinter } from '../../printing/printer.ts';
 import { serverResources } from '../../resources/discovery.ts';
@@ -45,7 +46,7 @@ export const apiResources = defineCommand({
       if (flags['sort-by'] === 'name') return r.plural;
       return flags['sort-by'] === 'kind' ? r.kind : `${r.group}\0${r.plural}`;
     };
-    const sorted = chosen.toSorted((a, b) => (key(a) < key(b) ? -1 : key(a) > key(b) ? 1 : 0));
+    const sorted = chosen.toSorted((a, b) => ascending(key(a), key(b)));
     if (flags.output === 'name') {
       for (const r of sorted) invocation.out(`${qualifiedName(r)}\n`);
       return;

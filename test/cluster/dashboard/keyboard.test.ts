@@ -5,16 +5,16 @@ import { startDashboard } from '../../harness/open-page.ts';
 
 const maxSteps = 40;
 
-/** Presses Tab until an element has the focus, as somebody without a mouse does. */
-async function tabTo(page: Page, name: string): Promise<void> {
+/** Presses a key until an element has the focus, as somebody without a mouse does. */
+async function moveFocus(page: Page, key: 'Tab' | 'ArrowDown', name: string): Promise<void> {
   for (let step = 0; step < maxSteps; step++) {
-    await page.keyboard.press('Tab');
     const focused = await page.evaluate<string>(
       'document.activeElement.getAttribute("aria-label") ?? document.activeElement.textContent.trim()',
     );
     if (focused === name) return;
+    await page.keyboard.press(key);
   }
-  throw new Error(`${name} is not reached with the Tab key`);
+  throw new Error(`${name} is not reached with the ${key} key`);
 }
 
 test('a Deployment is found and scaled with the keyboard only', async () => {
@@ -28,17 +28,16 @@ test('a Deployment is found and scaled with the keyboard only', async () => {
   });
   const { page, errors } = await dashboard.open('/');
   await page.getByRole('heading', { level: 1 }).waitFor();
-  await tabTo(page, 'Deployments');
+  await moveFocus(page, 'Tab', 'Deployments');
   await page.keyboard.press('Enter');
   await page.getByRole('link', { name: 'web', exact: true }).waitFor();
-  await tabTo(page, 'web');
+  await moveFocus(page, 'Tab', 'web');
   await page.keyboard.press('Enter');
   await page.getByRole('button', { name: 'Actions' }).waitFor();
-  await tabTo(page, 'Actions');
+  await moveFocus(page, 'Tab', 'Actions');
   await page.keyboard.press('Enter');
   await page.getByRole('menuitem', { name: 'Scale', exact: true }).waitFor();
-  while ((await page.evaluate<string>('document.activeElement.textContent')) !== 'Scale')
-    await page.keyboard.press('ArrowDown');
+  await moveFocus(page, 'ArrowDown', 'Scale');
   await page.keyboard.press('Enter');
   await page.getByLabel('Replicas').waitFor();
   await page.keyboard.press('Control+A');

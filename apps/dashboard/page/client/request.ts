@@ -26,10 +26,11 @@ export class ConnectionError extends Error {
 export async function request<T>(method: string, path: string, options: RequestOptions = {}): Promise<T> {
   const { query, body, contentType = 'application/json', accept = 'application/json', signal } = options;
   const hasBody = body !== undefined;
+  const encoded = typeof body === 'string' ? body : JSON.stringify(body);
   const response = await send(`/cluster${path}${formatQuery(query)}`, {
     method,
     headers: { accept, 'x-wherry-session-key': sessionKey(), ...(hasBody ? { 'content-type': contentType } : {}) },
-    ...(hasBody ? { body: typeof body === 'string' ? body : JSON.stringify(body) } : {}),
+    ...(hasBody ? { body: encoded } : {}),
     ...(signal === undefined ? {} : { signal }),
   }).catch((error: Error) => {
     if (error.name === 'AbortError') throw error;
@@ -64,7 +65,8 @@ export function toError(code: number, body: Status | string): StatusError | Conn
   if (typeof body !== 'string' && body.kind === 'Status') return new StatusError(body);
   const text = typeof body === 'string' ? body.trim() : '';
   if (code === 502) return new ConnectionError(text);
-  return statusError(code, code === 401 ? 'Unauthorized' : '', text === '' ? `the server answered ${code}` : text);
+  const reason = code === 401 ? 'Unauthorized' : '';
+  return statusError(code, reason, text === '' ? `the server answered ${code}` : text);
 }
 
 export function formatQuery(query: Query = {}): string {

@@ -25,7 +25,7 @@ export function Conditions({ object }: { readonly object: KubeObject }): VNode |
       ${conditions.map(
         (condition) => html`<li key=${condition.type}>
           <${State} text=${condition.type} tone=${toneOfCondition(condition)} />
-          <span>${condition.status === 'True' ? 'Yes' : condition.status === 'False' ? 'No' : 'Unknown'}</span>
+          <span>${statusText(condition)}</span>
           <span class="muted">${toneOfCondition(condition) !== 'good' && (condition.message || condition.reason)}</span>
           <span class="muted"><${Age} time=${condition.lastTransitionTime} /></span>
         </li>`,
@@ -41,4 +41,10 @@ export function toneOfCondition({ type, status, reason }: Pick<Condition, 'type'
   // A pod has no sandbox before it starts and after it has finished.
   if (type === 'PodReadyToStartContainers' && status === 'False') return 'neutral';
   return (status === 'True') === isProblem.test(type) ? 'bad' : 'good';
+}
+
+function statusText({ status }: Condition): string {
+  if (status === 'True') return 'Yes';
+  if (status === 'False') return 'No';
+  return 'Unknown';
 }

@@ -79,15 +79,7 @@ function specFacts(container: Container): Fact[] {
     ['Image', image],
     ['Command', lines(command)],
     ['Arguments', lines(args)],
-    [
-      'Ports',
-      ports
-        .map(
-          (port) =>
-            `${port.containerPort}/${port.protocol ?? 'TCP'}${port.name ? ` (${port.name})` : ''}${port.hostPort ? ` on host port ${port.hostPort}` : ''}`,
-        )
-        .join(', '),
-    ],
+    ['Ports', ports.map(formatPort).join(', ')],
     [
       'Environment',
       lines(
@@ -110,4 +102,11 @@ function specFacts(container: Container): Fact[] {
       .map(([field, value]): Fact => [labelOf(field), formatValue(value)]),
   ];
   return facts.filter(([, value]) => value !== '' && value !== '{}');
+}
+
+function formatPort({ containerPort, protocol, name, hostPort }: NonNullable<Container['ports']>[number]): string {
+  let text = `${containerPort}/${protocol ?? 'TCP'}`;
+  if (name) text += ` (${name})`;
+  if (hostPort) text += ` on host port ${hostPort}`;
+  return text;
 }

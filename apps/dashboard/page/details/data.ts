@@ -25,6 +25,7 @@ interface ValueProps {
 
 function Value({ name, value, isSecret }: ValueProps): VNode {
   const [isShown, setShown] = useState(!isSecret);
+  const text = (): string => (isSecret ? decodeSecret(value) : value);
   return html`<div class="value">
     <div class="value-head">
       <code>${name}</code>
@@ -34,7 +35,7 @@ function Value({ name, value, isSecret }: ValueProps): VNode {
           onClick=${() => setShown(!isShown)}>${isShown ? 'Hide' : 'Show'}</button>`
       }
     </div>
-    ${isShown ? html`<pre>${isSecret ? decodeSecret(value) : value}</pre>` : html`<p class="muted">Hidden</p>`}
+    ${isShown ? html`<pre>${text()}</pre>` : html`<p class="muted">Hidden</p>`}
   </div>`;
 }
 

@@ -75,7 +75,8 @@ export function formatValue(value: unknown, isNested = false): string {
   if (Array.isArray(value)) {
     const hasMaps = value.some(isMap);
     const items = value.map((item) => (item === '' ? '""' : formatValue(item, isNested)));
-    return isNested ? `[${items.join(', ')}]` : items.join(hasMaps ? '\n' : ', ');
+    if (isNested) return `[${items.join(', ')}]`;
+    return items.join(hasMaps ? '\n' : ', ');
   }
   if (!isMap(value))
     return typeof value === 'string' && isTime.test(value)

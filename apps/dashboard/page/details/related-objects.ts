@@ -43,7 +43,8 @@ function keyOf(relation: Relation): string {
 
 function RelationEntry({ relation }: { readonly relation: Relation }): VNode | null {
   const isSelection = 'resource' in relation;
-  const { items } = useTable(isSelection ? relation.resource : undefined, isSelection ? relation.selection : {});
+  const listed = isSelection ? relation : undefined;
+  const { items } = useTable(listed?.resource, listed?.selection ?? {});
   if (!isSelection) return html`<${RelatedLink} title=${relation.title} refOfObject=${relation.ref} />`;
   const { title, resource, selection, ownerUid } = relation;
   const rows = items.filter(({ object }) => isOwned(object, ownerUid));

@@ -22,7 +22,8 @@ export function StateOfObject({ object }: { readonly object: KubeObject }): VNod
   };
   const state = cellOf('Status') ?? cellOf('Phase');
   const ready = cellOf('Ready');
-  const readyTone = isFinished(state) ? 'neutral' : toneOfCount(ready ?? '') === 'neutral' ? 'good' : 'warning';
+  const runningTone = toneOfCount(ready ?? '') === 'neutral' ? 'good' : 'warning';
+  const readyTone = isFinished(state) ? 'neutral' : runningTone;
   return html`${state && html`<${State} text=${state} tone=${toneOfStatus(state, ready)} />`}
     ${ready?.includes('/') && html`<${State} text=${`${ready} ready`} tone=${readyTone} />`}`;
 }

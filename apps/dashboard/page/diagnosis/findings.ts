@@ -64,9 +64,10 @@ function Row({
 }): VNode {
   const { reason, cause, chain, evidence, repair } = finding;
   const namespace = chain[0]?.namespace;
+  const badge = isNote ? { text: 'Note', tone: 'warning' } : { text: reason, tone: 'bad' };
   return html`<li class=${isNote ? 'finding finding-note' : 'finding'}>
     <p class="finding-head">
-      <${State} text=${isNote ? 'Note' : reason} tone=${isNote ? 'warning' : 'bad'} />
+      <${State} text=${badge.text} tone=${badge.tone} />
       <span>${chain.map((ref, index) => html`${index > 0 && ' › '}<${ObjectLink} object=${ref} />`)}</span>
       ${namespace !== undefined && html`<span class="muted">in ${namespace}</span>`}
     </p>

@@ -21,9 +21,8 @@ async function get(path: string, accept: string | undefined, moment: Moment | un
   if (denial !== undefined && denial.untilMs > Date.now()) throw denial.error;
   // A continue token already contains the version.
   const isPast = moment !== undefined && !path.includes('continue=');
-  const version = isPast
-    ? `${path.includes('?') ? '&' : '?'}resourceVersionMatch=Exact&resourceVersion=${moment.resourceVersion}`
-    : '';
+  const separator = path.includes('?') ? '&' : '?';
+  const version = isPast ? `${separator}resourceVersionMatch=Exact&resourceVersion=${moment.resourceVersion}` : '';
   try {
     return await request('GET', path + version, { accept });
   } catch (error) {

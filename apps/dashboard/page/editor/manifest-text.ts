@@ -73,12 +73,13 @@ function locate(document: Document, path: FieldPath): { from: number; to: number
       const pair = node.items.find(({ key }) => isScalar(key) && String(key.value) === String(step));
       const key = pair?.key as Node | undefined;
       if (!key?.range) break;
-      [from, to] = [key.range[0], key.range[1]];
+      [from, to] = key.range;
       node = (pair?.value ?? null) as Node | null;
     } else {
       const item = node !== null && 'items' in node ? (node.items as Node[])[Number(step)] : undefined;
       if (!item?.range) break;
-      [from, to] = [item.range[0], firstKeyEnd(item)];
+      from = item.range[0];
+      to = firstKeyEnd(item);
       node = item;
     }
     if (isScalar(node) && node.range) to = node.range[1];

@@ -66,7 +66,8 @@ function findEntry(object: unknown, path: FieldPath, type: string): FieldPath {
 
 function typeOf(value: unknown): string {
   if (Array.isArray(value)) return 'array';
-  return typeof value === 'boolean' ? 'bool' : value === null ? 'null' : typeof value;
+  if (value === null) return 'null';
+  return typeof value === 'boolean' ? 'bool' : typeof value;
 }
 
 function typeName(goType: string): string {

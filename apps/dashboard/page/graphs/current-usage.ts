@@ -30,8 +30,12 @@ export function useCurrentUsage(plural: 'nodes' | 'pods' | undefined, namespace?
       );
       setUsage(new Map(items.map((item) => [keyOf(item), sampleOf([item]).usage])));
     };
-    // While the metrics server does not answer, the last values would be wrong.
-    const refresh = (): void => void read().catch(() => stop.signal.aborted || setUsage(nothing));
+    const refresh = (): void => {
+      read().catch(() => {
+        // While the metrics server does not answer, the last values would be wrong.
+        if (!stop.signal.aborted) setUsage(nothing);
+      });
+    };
     refresh();
     const timer = setInterval(refresh, refreshMs);
     return () => {

@@ -1,3 +1,6 @@
+// This parser is our own because logs are untrusted text. Besides reading colours, it must remove every other terminal
+// command and control character, apply carriage returns, and return data instead of HTML.
+
 /**
  * A part of a log line with a single style. `classes` are CSS classes, and `colors` is inline CSS for colours that are
  * not part of the theme.

@@ -1,3 +1,4 @@
+import { isNodeReady } from '@wherry/api/pod-logic';
 import { quantityValue } from '@wherry/apimachinery';
 import type { VNode } from 'preact';
 import { html } from 'htm/preact';
@@ -74,7 +75,7 @@ function NodeCard({ node, podCount, usage }: NodeCardProps): VNode {
 }
 
 /** Returns the state of a node as `kubectl get nodes` shows it, such as `Ready,SchedulingDisabled`. */
-export function stateOfNode({ spec, status }: Node): string {
-  const isReady = status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
-  return `${isReady ? 'Ready' : 'NotReady'}${spec?.unschedulable === true ? ',SchedulingDisabled' : ''}`;
+export function stateOfNode(node: Node): string {
+  const readiness = isNodeReady(node) ? 'Ready' : 'NotReady';
+  return node.spec?.unschedulable === true ? `${readiness},SchedulingDisabled` : readiness;
 }

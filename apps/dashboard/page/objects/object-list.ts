@@ -153,7 +153,9 @@ function tableColumns(list: List, rows: readonly TableRow[], hasNamespace: boole
       return { title, width, render, isNumber: true, rank: important.length };
     },
   );
-  const all = [...made, ...usage, ...(reasons.length > 0 ? [problem] : []), ...(hasNamespace ? [namespace] : [])];
+  const all = [...made, ...usage];
+  if (reasons.length > 0) all.push(problem);
+  if (hasNamespace) all.push(namespace);
   return all
     .toSorted((a, b) => a.rank - b.rank)
     .map((column) => ({ ...column, isMinor: column.rank >= important.length }));

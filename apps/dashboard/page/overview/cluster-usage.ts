@@ -13,7 +13,7 @@ export function ClusterUsage(): VNode | null {
   const usedBy = useCurrentUsage(items.length > 0 ? 'nodes' : undefined);
   const nodes = items.filter(usedBy);
   if (nodes.length === 0) return null;
-  const used = sumUsage(nodes.map((node) => usedBy(node)!));
+  const used = sumUsage(items.map(usedBy).filter((usage) => usage !== undefined));
   const total = sumUsage(nodes.map(({ status }) => usageOf(status?.allocatable)));
   const scope = nodes.length === items.length ? 'all nodes' : `${nodes.length} of ${items.length} nodes`;
   return html`<div class="counts">

@@ -27,7 +27,10 @@ export function CurrentExercise(props: Props): VNode {
     [helps, isSolved],
   );
   const { hints } = exercise;
-  const help = helps === 0 ? 'Give me a hint' : helps < hints.length ? 'Another hint' : 'Show the solution';
+  const help = helpButtonText(helps, hints.length);
+  const look = isSolved
+    ? { verdictClass: 'exercise-solved', verdict: 'Repaired.', buttonClass: 'primary', button: 'Clean up' }
+    : { verdictClass: 'exercise-open', verdict: 'Not yet.', buttonClass: '', button: 'Give up' };
   const task = html`<p>${fillIn(exercise.task, namespace)}</p>
     <p>Look at <a href=${linkTo('/objects/apps/v1/deployments', { namespace })}>its objects</a>, or begin with:</p>
     <pre><code>${fillIn(exercise.look, namespace)}</code></pre>
@@ -37,11 +40,11 @@ export function CurrentExercise(props: Props): VNode {
     <h2>${exercise.title}</h2>
     <div class="lesson-text" ref=${text}>${isSolved ? html`<p>${exercise.explanation}</p>` : task}</div>
     <div role="status">
-      ${verdict && html`<p class=${isSolved ? 'exercise-solved' : 'exercise-open'}><b>${isSolved ? 'Repaired.' : 'Not yet.'}</b> ${verdict.state}.</p>`}
+      ${verdict && html`<p class=${look.verdictClass}><b>${look.verdict}</b> ${verdict.state}.</p>`}
     </div>
     <div class="tour-buttons">
       ${!isSolved && helps <= hints.length && html`<button class="primary" onClick=${() => setHelps(helps + 1)}>${help}</button>`}
-      <button class=${isSolved ? 'primary' : ''} onClick=${onEnd}>${isSolved ? 'Clean up' : 'Give up'}</button>
+      <button class=${look.buttonClass} onClick=${onEnd}>${look.button}</button>
     </div>
   </div>` as VNode;
 }
@@ -67,4 +70,9 @@ function useVerdict({ exercise: { goal, apps }, namespace, onSolved }: Props): V
     return () => stop.abort();
   }, []);
   return verdict;
+}
+
+function helpButtonText(shownHints: number, allHints: number): string {
+  if (shownHints === 0) return 'Give me a hint';
+  return shownHints < allHints ? 'Another hint' : 'Show the solution';
 }

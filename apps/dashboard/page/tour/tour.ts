@@ -100,6 +100,7 @@ interface StepProps {
 function Step({ steps, index, onShow, onEnd }: StepProps): VNode {
   const { title, text, source } = steps[index]!;
   const isLast = index === steps.length - 1;
+  const goOn = (): void => (isLast ? onEnd() : onShow(index + 1));
   return html`<div class="tour-step" key=${index}>
     <p class="tour-count">Step ${index + 1} of ${steps.length}</p>
     <h2>${title}</h2>
@@ -109,7 +110,7 @@ function Step({ steps, index, onShow, onEnd }: StepProps): VNode {
     <div class="tour-buttons">
       <button disabled=${index === 0} onClick=${() => onShow(index - 1)}>Back</button>
       <button onClick=${() => onShow(index)}>Show again</button>
-      <button class="primary" onClick=${() => (isLast ? onEnd() : onShow(index + 1))}>${isLast ? 'Finish' : 'Next'}</button>
+      <button class="primary" onClick=${goOn}>${isLast ? 'Finish' : 'Next'}</button>
     </div>
   </div>` as VNode;
 }

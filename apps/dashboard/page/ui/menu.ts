@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import { html } from 'htm/preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { arrowStep } from './arrow-keys.ts';
 
 export interface MenuItem {
   readonly label: string;
@@ -28,7 +29,7 @@ export function Menu({ label, items }: { readonly label: string; readonly items:
   }, [isOpen]);
   const handleKey = (event: KeyboardEvent): void => {
     const all = [...(element.current?.querySelectorAll<HTMLElement>('[role=menuitem]') ?? [])];
-    const step = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0;
+    const step = arrowStep(event, 'vertical');
     if (event.key === 'Escape' && isOpen) {
       setOpen(false);
       element.current?.querySelector('button')?.focus();

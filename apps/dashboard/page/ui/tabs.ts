@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
 import { html } from 'htm/preact';
+import { arrowStep } from './arrow-keys.ts';
 
 export interface Tab {
   readonly id: string;
@@ -15,7 +16,7 @@ export interface TabsProps {
 /** A row of tabs. Arrow keys change the selected one. */
 export function Tabs({ tabs, selected, onSelect }: TabsProps): VNode {
   const move = (event: KeyboardEvent): void => {
-    const step = event.key === 'ArrowRight' ? 1 : event.key === 'ArrowLeft' ? -1 : 0;
+    const step = arrowStep(event, 'horizontal');
     if (step === 0) return;
     event.preventDefault();
     const index = tabs.findIndex(({ id }) => id === selected) + step;
@@ -28,7 +29,7 @@ export function Tabs({ tabs, selected, onSelect }: TabsProps): VNode {
   return html`<div class="tabs" role="tablist" onKeyDown=${move}>
     ${tabs.map(
       ({ id, title }) => html`<button
-        key=${id} role="tab" aria-selected=${id === selected ? 'true' : 'false'} tabindex=${id === selected ? 0 : -1}
+        key=${id} role="tab" aria-selected=${String(id === selected)} tabindex=${id === selected ? 0 : -1}
         onClick=${() => onSelect(id)}>${title}</button>`,
     )}
   </div>`;

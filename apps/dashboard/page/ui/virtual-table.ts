@@ -1,6 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { html } from 'htm/preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { arrowStep } from './arrow-keys.ts';
 
 export interface Column<T> {
   readonly title: string;
@@ -44,17 +45,18 @@ export function VirtualTable<T>(props: VirtualTableProps<T>): VNode {
     .map((column, index) => `minmax(min(${minWidthOf(column, index)}px, ${index === 0 ? 35 : 57}%), ${column.width}fr)`)
     .join(' ');
   const moveFocus = (event: KeyboardEvent): void => {
-    const step = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0;
+    const step = arrowStep(event, 'vertical');
     const row = (event.target as Element).closest('[role=row]');
     const next = step === 1 ? row?.nextElementSibling : row?.previousElementSibling;
     if (step === 0 || !next) return;
     event.preventDefault();
     next.querySelector('a')?.focus();
   };
+  const direction = sort?.isDescending ? 'descending' : 'ascending';
   return html`<div class="table" role="table" aria-label=${label} aria-rowcount=${rows.length + 1}>
     <div class="table-head" role="row" aria-rowindex="1" style=${{ gridTemplateColumns: template }}>
       ${columns.map(({ title, isNumber }) => {
-        const order = sort?.column === title ? (sort.isDescending ? 'descending' : 'ascending') : undefined;
+        const order = sort?.column === title ? direction : undefined;
         return html`<div role="columnheader" key=${title} aria-sort=${order} class=${isNumber ? 'number' : ''}>
           ${onSort ? html`<button onClick=${() => onSort(title)}>${title}</button>` : title}
         </div>`;

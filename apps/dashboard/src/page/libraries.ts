@@ -36,6 +36,7 @@ const ownPackages = {
   '@wherry/api/pod-logic': '/packages/api/src/logic/pod-logic.ts',
   '@wherry/apimachinery': '/packages/apimachinery/src/index.ts',
   '@wherry/apimachinery/metadata-fields': '/packages/apimachinery/src/metadata-fields.ts',
+  '@wherry/basics/compare': '/packages/basics/src/compare.ts',
   '@wherry/basics/duration': '/packages/basics/src/duration.ts',
   '@wherry/basics/edit-distance': '/packages/basics/src/edit-distance.ts',
   '@wherry/basics/ip': '/packages/basics/src/ip.ts',

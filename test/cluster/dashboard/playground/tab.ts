@@ -38,11 +38,13 @@ export class Tab {
     this.page = page;
     page.setDefaultTimeout(waitMs);
     page.on('pageerror', (error) => this.problems.push(error.stack || error.message));
-    page.on('console', (message) => message.type() === 'error' && this.problems.push(message.text()));
-    page.on(
-      'request',
-      (sent) => [url, 'blob:', 'data:'].some((own) => sent.url().startsWith(own)) || this.problems.push(sent.url()),
-    );
+    page.on('console', (message) => {
+      if (message.type() === 'error') this.problems.push(message.text());
+    });
+    page.on('request', (sent) => {
+      const isOwn = [url, 'blob:', 'data:'].some((own) => sent.url().startsWith(own));
+      if (!isOwn) this.problems.push(sent.url());
+    });
     onTestFinished(() => expect(this.problems).toEqual([]));
   }
 

@@ -33,11 +33,10 @@ export class Connections {
   }
 
   add(connection: TraceConnection): void {
-    const { from, to, service, address, port, outcome, reason } = connection;
+    const { from, to, outcome } = connection;
     const departAt = Date.parse(connection.time);
     if (departAt - (this.#open[0]?.departAt ?? 0) >= tripMs) this.#open = [];
-    const workloads = [from, to].map((pod) => pod && `${pod.namespace}/${appOf(pod.name)}`);
-    const group = [...workloads, service ?? (to ? '' : address), port, outcome, reason].join(' ');
+    const group = groupOf(connection);
     const groups = Map.groupBy(
       this.#open.filter((trip) => trip.connection.outcome === outcome),
       (trip) => trip.group,
@@ -51,7 +50,8 @@ export class Connections {
     else if (groups.has(group) || groups.size < maxGroups) {
       const trip = { connection, group, departAt, count: 1 };
       this.#open.push(trip);
-      if (this.#trips.push(trip) > maxTrips) this.#trips.shift();
+      this.#trips.push(trip);
+      if (this.#trips.length > maxTrips) this.#trips.shift();
     }
   }
 
@@ -68,19 +68,32 @@ export class Connections {
   }
 }
 
+function groupOf({ from, to, service, address, port, outcome, reason }: TraceConnection): string {
+  const workloads = [from, to].map((pod) => pod && `${pod.namespace}/${appOf(pod.name)}`);
+  // The pods of a workload differ in their addresses, so an address counts only if it belongs to no pod.
+  const target = service ?? (to ? '' : address);
+  return [...workloads, target, port, outcome, reason].join(' ');
+}
+
 function summaryOf(trips: readonly Trip[]): ConnectionSummary {
   const { connection, group } = trips.at(-1)!;
+  const count = trips.reduce((sum, trip) => sum + trip.count, 0);
+  return { connection, group, sentence: sentenceOf(connection, trips), count };
+}
+
+function sentenceOf(connection: TraceConnection, trips: readonly Trip[]): string {
   const { service, address, port, outcome, reason } = connection;
-  const [source = 'your machine', pod] = (['from', 'to'] as const).map((end) => {
-    const name = connection[end]?.name;
-    return (
-      name && (trips.every((trip) => trip.connection[end]?.name === name) ? `pod ${name}` : `pods of ${appOf(name)}`)
-    );
-  });
-  const target = `${[pod, service && `Service ${service}`].filter(Boolean).join(' through ') || address} on port ${port}`;
-  const sentence =
-    outcome === 'connected'
-      ? `${source[0]!.toUpperCase()}${source.slice(1)} connected to ${target}.`
-      : `A connection from ${source} to ${target} was ${outcome}${reason ? `: ${reason}` : ''}.`;
-  return { connection, group, sentence, count: trips.reduce((sum, { count }) => sum + count, 0) };
+  const source = describeEnd('from', connection, trips) ?? 'your machine';
+  const names = [describeEnd('to', connection, trips), service && `Service ${service}`].filter(Boolean);
+  const target = `${names.join(' through ') || address} on port ${port}`;
+  if (outcome === 'connected') return `${source.charAt(0).toUpperCase()}${source.slice(1)} connected to ${target}.`;
+  return `A connection from ${source} to ${target} was ${outcome}${reason ? `: ${reason}` : ''}.`;
+}
+
+/** Names the pod at one end of a connection, or its workload if the trips have different pods there. */
+function describeEnd(end: 'from' | 'to', connection: TraceConnection, trips: readonly Trip[]): string | undefined {
+  const name = connection[end]?.name;
+  if (name === undefined) return undefined;
+  const isOnePod = trips.every((trip) => trip.connection[end]?.name === name);
+  return isOnePod ? `pod ${name}` : `pods of ${appOf(name)}`;
 }

@@ -7,7 +7,8 @@ const maxMessages = 14;
  * heartbeats, are returned only if there are no others.
  */
 export function lastMessages(flights: readonly Flight[], component: string, time: number): Flight[] {
-  const [important, routine]: [Flight[], Flight[]] = [[], []];
+  const important: Flight[] = [];
+  const routine: Flight[] = [];
   for (let index = flights.length - 1; index >= 0 && important.length < maxMessages; index--) {
     const flight = flights[index]!;
     if ((flight.from !== component && flight.to !== component) || flight.departAt > time) continue;

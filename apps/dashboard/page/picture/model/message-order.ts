@@ -1,3 +1,4 @@
+import { ascending } from '@wherry/basics/compare';
 import type { TraceEvent, TraceRequest } from '@wherry/client/trace';
 
 /**
@@ -27,6 +28,6 @@ export class MessageOrder<T> {
     if (ready.length === 0) return ready;
     this.#waiting = this.#waiting.filter(({ receivedAt }) => now - receivedAt < holdMs);
     // Times have the same length, so their order is that of their texts.
-    return ready.sort((a, b) => (a.message.time < b.message.time ? -1 : a.message.time > b.message.time ? 1 : 0));
+    return ready.sort((a, b) => ascending(a.message.time, b.message.time));
   }
 }

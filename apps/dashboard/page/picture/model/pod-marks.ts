@@ -1,4 +1,5 @@
 import type { ControllerRevision, Pod, ReplicaSet } from '@wherry/api';
+import { readyCondition } from '@wherry/api/pod-logic';
 import { revisionNumber } from '../../actions/revisions.ts';
 
 /** Properties of a pod that the apiserver's trace does not contain. */
@@ -38,7 +39,7 @@ export function markPods(
 
 function faultOf({ metadata, spec, status = {} }: Pod, nowMs: number): string | undefined {
   const { phase, conditions = [], initContainerStatuses = [], containerStatuses = [] } = status;
-  const ready = conditions.find(({ type }) => type === 'Ready');
+  const ready = readyCondition({ status });
   if (metadata.deletionTimestamp !== undefined || phase === 'Succeeded' || ready?.status === 'True') return undefined;
   for (const { state: { waiting, terminated, running } = {}, lastState, ready: isReady } of [
     ...initContainerStatuses,
@@ -52,7 +53,8 @@ function faultOf({ metadata, spec, status = {} }: Pod, nowMs: number): string | 
   if (phase === 'Failed') return status.reason ?? 'Failed';
   if (conditions.some(({ reason }) => reason === 'Unschedulable')) return 'Unschedulable';
   if (nowMs - Date.parse(ready?.lastTransitionTime ?? metadata.creationTimestamp ?? '') < maxStartMs) return undefined;
-  return spec.nodeName === undefined ? 'NotScheduled' : phase === 'Running' ? 'NotReady' : 'NotStarted';
+  if (spec.nodeName === undefined) return 'NotScheduled';
+  return phase === 'Running' ? 'NotReady' : 'NotStarted';
 }
 
 /** Returns the name of the ReplicaSet or ControllerRevision that has the pod's template. */

@@ -1,4 +1,5 @@
 import type { Node, Pod } from '@wherry/api';
+import { isPodReady, readyCondition } from '@wherry/api/pod-logic';
 import { isSimulatedNode } from '../../client/simulated.ts';
 import { formatTaint } from '../../ui/taint.ts';
 import type { NodeInfo } from '../model/picture-model.ts';
@@ -6,7 +7,7 @@ import type { PodState } from '../model/pod-states.ts';
 
 export function nodeInfo(node: Node): NodeInfo {
   const { metadata, spec, status } = node;
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+  const ready = readyCondition(node);
   return {
     name: metadata.name,
     addresses: (status?.addresses ?? []).filter(({ type }) => type !== 'Hostname').map(({ address }) => address),
@@ -23,7 +24,7 @@ export function podState({ metadata, spec, status }: Pod): PodState {
     name: metadata.name,
     node: spec.nodeName,
     phase: status?.phase ?? 'Pending',
-    isReady: status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') ?? false,
+    isReady: isPodReady({ status }),
     revision: Number(metadata.resourceVersion ?? 0),
     isEnding: metadata.deletionTimestamp !== undefined,
   };

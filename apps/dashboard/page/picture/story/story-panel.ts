@@ -84,8 +84,8 @@ function Owners({ owners, onSelect }: { owners: readonly ObjectName[]; onSelect:
 }
 
 function Step({ step, longest, selected }: { step: TimelineStep; longest: number; selected: string }): VNode {
-  const { phase, message, tookMs, isTookExact, cause, object } = step;
-  const took = tookMs === undefined ? '' : !isTookExact && tookMs < 1_000 ? 'under 1 s' : formatDuration(tookMs);
+  const { phase, message, tookMs, cause, object } = step;
+  const took = durationText(step);
   const share = tookMs === undefined ? 0 : Math.max(2, (100 * tookMs) / longest);
   return html`<li class=${`${phase}${object.name === selected ? ' own' : ''}`}>
     <span>${message}.</span>
@@ -96,4 +96,9 @@ function Step({ step, longest, selected }: { step: TimelineStep; longest: number
     }
     ${took === '' ? null : html`<div class="picture-took"><i style=${`width:${share.toFixed(0)}%`}></i><span>${took}</span></div>`}
   </li>` as VNode;
+}
+
+function durationText({ tookMs, isTookExact }: TimelineStep): string {
+  if (tookMs === undefined) return '';
+  return !isTookExact && tookMs < 1_000 ? 'under 1 s' : formatDuration(tookMs);
 }

@@ -33,8 +33,7 @@ function Card({
   const place = layout.places.get(component.id);
   if (place === undefined) return null;
   const { title, purpose } = about[component.kind];
-  const isActive = snapshot.active.has(component.id);
-  const classes = `picture-card ${component.kind}${isActive ? ' active' : ''}${isSelected(selection, component.id) ? ' selected' : ''}`;
+  const classes = `picture-card ${component.kind}${stateClasses({ component, snapshot, selection })}`;
   return html`<div class=${classes} style=${styleOf(place)} data-component=${component.id}>
     <button class="picture-cover" onClick=${() => onSelect({ type: 'component', component })}
       aria-label=${`${title}: ${purpose}`}></button>
@@ -92,10 +91,21 @@ export function PillCard({ component, layout, snapshot, selection, onSelect }: C
   if (place === undefined) return null;
   const isClient = component.kind === 'client';
   const { title, purpose } = about[component.kind];
-  const isActive = snapshot.active.has(component.id);
-  const classes = `picture-pill${isActive ? ' active' : ''}${isSelected(selection, component.id) ? ' selected' : ''}`;
+  const classes = `picture-pill${stateClasses({ component, snapshot, selection })}`;
   return html`<button class=${classes} style=${styleOf(place)} title=${purpose} data-component=${component.id}
     onClick=${() => onSelect({ type: 'component', component })}>
     <${Icon} name=${component.kind} size=${18} /><span>${isClient ? component.name : title}</span>
   </button>` as VNode;
+}
+
+/** Returns the CSS classes for the state of a component, each with a space before it. */
+export function stateClasses({
+  component,
+  snapshot,
+  selection,
+}: Pick<CardProps, 'component' | 'snapshot' | 'selection'>): string {
+  let classes = '';
+  if (snapshot.active.has(component.id)) classes += ' active';
+  if (isSelected(selection, component.id)) classes += ' selected';
+  return classes;
 }

@@ -4,10 +4,9 @@ import { kubelet, proxy, type Component } from '../model/component.ts';
 import type { NodeInfo } from '../model/picture-model.ts';
 import type { PodState } from '../model/pod-states.ts';
 import { about } from './about.ts';
-import { styleOf, type CardProps } from './cards.ts';
+import { styleOf, stateClasses, type CardProps } from './cards.ts';
 import { Icon } from './icons.ts';
 import { PodTiles } from './pod-tiles.ts';
-import { isSelected } from './selection.ts';
 
 interface Props extends Omit<CardProps, 'component'> {
   readonly node: NodeInfo;
@@ -22,7 +21,7 @@ export function NodeCard({ node, pods, layout, snapshot, selection, onSelect }: 
   const part = (component: Component): VNode => {
     const { title, purpose } = about[component.kind];
     const inner = layout.places.get(component.id)!;
-    const state = `${snapshot.active.has(component.id) ? ' active' : ''}${isSelected(selection, component.id) ? ' selected' : ''}`;
+    const state = stateClasses({ component, snapshot, selection });
     return html`<button class=${`picture-part${state}`} title=${purpose} data-component=${component.id}
       style=${styleOf({ ...inner, x: inner.x - place.x - 1, y: inner.y - place.y - 1 })}
       onClick=${() => onSelect({ type: 'component', component })}>

@@ -181,7 +181,8 @@ function ends({ from, to, message }: Flight): [component: string, apiserver: str
 }
 
 function sizeOf({ headline, isBackground, traffic, count }: Flight): number {
-  const size = headline === undefined ? radius[isBackground ? 'background' : traffic] : radius.important;
+  const kind = isBackground ? 'background' : traffic;
+  const size = headline === undefined ? radius[kind] : radius.important;
   return size + Math.min(6, Math.log2(count) * 1.1);
 }
 

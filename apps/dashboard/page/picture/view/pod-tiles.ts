@@ -48,7 +48,10 @@ function fits(texts: readonly string[], { width, rows }: Props['room']): boolean
   for (const { length } of texts) {
     const needed = length * characterWidth + tilePadding;
     if (needed > width) return false;
-    if (used + needed > width) [row, used] = [row + 1, 0];
+    if (used + needed > width) {
+      row++;
+      used = 0;
+    }
     used += needed;
   }
   return row <= rows;

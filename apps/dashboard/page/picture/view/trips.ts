@@ -19,7 +19,8 @@ export function placeTrip(trip: Trip, stage: HTMLElement, { width, height, nodes
   const edge = height - 14;
   const outside = { x: 52, y: (nodes.values().next().value?.y ?? edge) - 28 };
   const start = findPod(from, stage) ?? outside;
-  const end = findPod(to, stage) ?? { x: start.x + (start.x < width / 2 ? 90 : -90), y: Math.min(edge, start.y + sag) };
+  const towardsMiddle = start.x < width / 2 ? 90 : -90;
+  const end = findPod(to, stage) ?? { x: start.x + towardsMiddle, y: Math.min(edge, start.y + sag) };
   const y = Math.min(edge, Math.max(start.y, end.y) + sag);
   const label: Label = {
     text: 'your machine',

@@ -69,11 +69,9 @@ async function createVolume(pool: Pool, request: Request<'CreateVolume'>) {
     throw new GrpcError('ResourceExhausted', 'the requested topology does not include this pool');
   const bytes = sizeFor(pool, capacityRange?.requiredBytes, capacityRange?.limitBytes);
   if (!existsSync(disk)) {
-    const source = from?.snapshot
-      ? findDisk(pool, 'snapshots', from.snapshot.snapshotId)
-      : from?.volume
-        ? findDisk(pool, 'volumes', from.volume.volumeId)
-        : undefined;
+    let source: string | undefined;
+    if (from?.snapshot) source = findDisk(pool, 'snapshots', from.snapshot.snapshotId);
+    else if (from?.volume) source = findDisk(pool, 'volumes', from.volume.volumeId);
     if (source !== undefined && statSync(source).size > bytes)
       throw new GrpcError('OutOfRange', 'the volume would be smaller than its source');
     await writeDisk(disk, { source, bytes, isFormatted: volumeCapabilities.some(({ mount }) => mount) });

@@ -57,13 +57,16 @@ export async function inTurns<T>(contenders: readonly T[], measure: (one: T) => 
 
 /** Formats the median and the range of samples with two digits, such as `1.4 s (1.3 to 1.9)`. */
 export function medianAndRange(unit: Unit, samples: readonly number[]): string {
-  const isLong = unit === 'ms' && median(samples) >= 1_000;
-  const [divisor, suffix] =
-    unit === 'bytes' ? [2 ** 20, ' MiB'] : isLong ? [1_000, ' s'] : [1, unit === 'ms' ? ' ms' : unit];
-  const [middle, low, high] = [median(samples), Math.min(...samples), Math.max(...samples)].map((one) =>
-    ratio(one / divisor),
-  );
-  return `${middle}${suffix} (${low} to ${high})`;
+  const middle = median(samples);
+  const { divisor, suffix } = scaleOf(unit, middle);
+  const format = (value: number): string => ratio(value / divisor);
+  return `${format(middle)}${suffix} (${format(Math.min(...samples))} to ${format(Math.max(...samples))})`;
+}
+
+function scaleOf(unit: Unit, typical: number): { divisor: number; suffix: string } {
+  if (unit === 'bytes') return { divisor: 2 ** 20, suffix: ' MiB' };
+  if (unit !== 'ms') return { divisor: 1, suffix: unit };
+  return typical >= 1_000 ? { divisor: 1_000, suffix: ' s' } : { divisor: 1, suffix: ' ms' };
 }
 
 /** Returns the cells for the samples of turns, those of their reference, and the ratio of the medians. */

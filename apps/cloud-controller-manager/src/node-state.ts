@@ -1,4 +1,4 @@
-import { getCondition, type Node } from '@wherry/api';
+import { isNodeReady, type Node } from '@wherry/api';
 import { familyOf, formatIp, parseIp } from '@wherry/basics';
 
 /** Label of nodes that load balancers must not use. */
@@ -38,10 +38,6 @@ export function hasNodeChanged(old: Node, node: Node): boolean {
 /** Whether the node is new and still waits for the data of its machine. */
 export function isUninitialized({ spec }: Node): boolean {
   return (spec?.taints ?? []).some(({ key }) => key === uninitializedTaint);
-}
-
-export function isNodeReady(node: Node): boolean {
-  return getCondition(node.status?.conditions, 'Ready')?.status === 'True';
 }
 
 /** Returns the InternalIPs of a node, in canonical form. */

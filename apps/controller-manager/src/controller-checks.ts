@@ -19,10 +19,11 @@ export function addControllerChecks(
   const running = new Map<string, Map<string, number>>();
   for (const name of names) {
     health.addCheck(name, () => {
+      // A map keeps the order of insertion, so its first time is the oldest.
       const [oldestMs = Infinity] = running.get(name)?.values() ?? [];
+      if (performance.now() - oldestMs < maxReconcileMinutes * 60_000) return true;
       // Everybody can read the reason, so it does not name the object.
-      const reason = `a reconcile of ${name} has not ended for ${maxReconcileMinutes} minutes`;
-      return performance.now() - oldestMs < maxReconcileMinutes * 60_000 || reason;
+      return `a reconcile of ${name} has not ended for ${maxReconcileMinutes} minutes`;
     });
   }
   return (name) => {

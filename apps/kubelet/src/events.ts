@@ -24,12 +24,14 @@ export function recordContainerEvent(
   reason: string,
   message: string,
 ): void {
-  const has = (list: readonly { readonly name: string }[] | undefined): boolean =>
-    list?.some(({ name }) => name === container) === true;
-  const { initContainers, ephemeralContainers } = pod.spec;
-  const list = has(initContainers) ? 'initContainers' : has(ephemeralContainers) ? 'ephemeralContainers' : 'containers';
-  const fieldPath = `spec.${list}{${container}}`;
+  const fieldPath = `spec.${listWithContainer(pod, container)}{${container}}`;
   recorder.event({ ...objectReference(typed(pod)), fieldPath }, type, reason, message);
+}
+
+function listWithContainer({ spec }: Pod, container: string): string {
+  if (spec.initContainers?.some(({ name }) => name === container)) return 'initContainers';
+  if (spec.ephemeralContainers?.some(({ name }) => name === container)) return 'ephemeralContainers';
+  return 'containers';
 }
 
 function typed(pod: Pod): Pod {

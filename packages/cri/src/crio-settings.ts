@@ -17,14 +17,16 @@ export async function readCrioSettings(endpoint: string): Promise<RuntimeSetting
   const [response] = (await once(request, 'response')) as [IncomingMessage];
   request.on('error', (error) => response.destroy(error));
   const text = String(await readStream(response, 1 << 20, 'the configuration of CRI-O is too large'));
-  const valuesOf = (name: string): string[] | undefined =>
-    new RegExp(`^ *${name} = .*`, 'm')
-      .exec(text)?.[0]
-      .match(/"[^"]+"/g)
-      ?.map((quoted) => quoted.replaceAll(/^"|\/?"$/g, ''));
   return {
-    cniConfigFolder: valuesOf('network_dir')?.[0] ?? '/etc/cni/net.d',
-    cniPluginFolders: valuesOf('plugin_dirs') ?? ['/opt/cni/bin'],
-    sandboxImage: valuesOf('pause_image')?.[0],
+    cniConfigFolder: valuesOf(text, 'network_dir')?.[0] ?? '/etc/cni/net.d',
+    cniPluginFolders: valuesOf(text, 'plugin_dirs') ?? ['/opt/cni/bin'],
+    sandboxImage: valuesOf(text, 'pause_image')?.[0],
   };
+}
+
+/** Returns the strings in a line `name = "a"` or `name = ["a", "b"]`, without a slash at their end. */
+function valuesOf(text: string, name: string): string[] | undefined {
+  const line = new RegExp(`^ *${name} = .*`, 'm').exec(text)?.[0];
+  const strings = line?.match(/"[^"]+"/g);
+  return strings?.map((quoted) => quoted.slice(1, -1).replace(/\/$/, ''));
 }

@@ -13,16 +13,16 @@ const keyFlag = /(keyfile|clientkey)$/i;
  * @throws {Error} with the flag and the path
  */
 export async function checkPemFiles(table: FlagTable, values: Readonly<Record<string, unknown>>): Promise<void> {
-  const files = Object.entries(table).flatMap(([key, spec]) =>
-    [values[key]]
-      .flat()
-      .flatMap((path) => (path && typeof path === 'string' ? [{ key, flag: `--${flagName(key, spec)}`, path }] : [])),
-  );
+  const files = Object.entries(table).flatMap(([key, spec]) => {
+    const flag = `--${flagName(key, spec)}`;
+    return pathsIn(values[key]).map((path) => ({ key, flag, path }));
+  });
   const certificates = files.filter(({ key }) => certificateFlag.test(key));
   for (const { flag, path } of certificates) await checkFlag(flag, path, readCertificates);
   for (const { key, flag, path } of files.filter((file) => keyFlag.test(file.key))) {
     // For example, tlsPrivateKeyFile belongs to tlsCertFile.
-    const certificate = certificates.find((file) => file.key.startsWith(key.replace(/(Private)?Key.*/, 'Cert')));
+    const certificatePrefix = key.replace(/(Private)?Key.*/, 'Cert');
+    const certificate = certificates.find((file) => file.key.startsWith(certificatePrefix));
     await checkFlag(flag, path, () => checkKey(path, certificate?.path));
   }
 }
@@ -35,14 +35,20 @@ export async function checkPemFiles(table: FlagTable, values: Readonly<Record<st
 export function requirePemFlags(flags: Readonly<Record<string, unknown>>): void {
   // A daemon without an HTTPS port does not read the files for it.
   if (flags['securePort'] === 0) return;
-  const values = Object.entries(flags).flatMap(([key, value]) =>
-    certificateFlag.test(key) || keyFlag.test(key) ? value : [],
-  );
-  requirePemFiles(values.filter((value): value is string => typeof value === 'string' && value !== ''));
+  const keys = Object.keys(flags).filter((key) => certificateFlag.test(key) || keyFlag.test(key));
+  requirePemFiles(keys.flatMap((key) => pathsIn(flags[key])));
+}
+
+/** A flag has one path, a list of paths, or none. */
+function pathsIn(value: unknown): string[] {
+  return [value].flat().filter((path): path is string => typeof path === 'string' && path !== '');
 }
 
 function checkKey(path: string, certificatePath: string | undefined): void {
-  if (certificatePath === undefined) return void parseFile(path, 'key', createPublicKey);
+  if (certificatePath === undefined) {
+    parseFile(path, 'key', createPublicKey);
+    return;
+  }
   const [certificate] = readCertificates(certificatePath);
   if (!certificate?.checkPrivateKey(parseFile(path, 'private key', createPrivateKey)))
     throw new Error(`the key does not belong to ${certificatePath}`);

@@ -18,8 +18,17 @@ export interface FlagSpec<T> {
   /** Character between keys and values in a flag of type `map`. Default: `=`. */
   readonly separator?: string;
 }
-// biome-ignore format: one line reads best
-export type FlagTable = Readonly<Record<string, FlagSpec<string | undefined> | FlagSpec<number> | FlagSpec<number | undefined> | FlagSpec<boolean> | FlagSpec<readonly string[]> | FlagSpec<Readonly<Record<string, string>>>>>;
+export type FlagTable = Readonly<
+  Record<
+    string,
+    | FlagSpec<string | undefined>
+    | FlagSpec<number>
+    | FlagSpec<number | undefined>
+    | FlagSpec<boolean>
+    | FlagSpec<readonly string[]>
+    | FlagSpec<Readonly<Record<string, string>>>
+  >
+>;
 export type FlagValues<F> = { readonly [K in keyof F]: F[K] extends FlagSpec<infer T> ? T : never };
 
 export function stringFlag(description: string, defaultValue: string, options?: FlagExtras): FlagSpec<string>;

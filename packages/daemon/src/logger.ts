@@ -24,7 +24,7 @@ const retries = new WeakMap<Logger, () => Error | undefined>();
  */
 export function createLogger(name: string, options: LoggerOptions = {}): Logger {
   const v = options.v ?? 0;
-  const level = v >= 6 ? 'trace' : v >= 4 ? 'debug' : 'info';
+  const level = levelOf(v);
   const to = destination({ dest: options.file ?? 2, append: true, mkdir: true, sync: true });
   let failure: Error | undefined;
   to.on('error', (error: NodeJS.ErrnoException) => {
@@ -73,4 +73,10 @@ function serializeError(error: unknown, isVerbose: boolean): unknown {
   const aggregateErrors =
     error instanceof AggregateError ? error.errors.map((one) => serializeError(one, false)) : undefined;
   return { ...serialized, stack: undefined, aggregateErrors };
+}
+
+function levelOf(verbosity: number): 'trace' | 'debug' | 'info' {
+  if (verbosity >= 6) return 'trace';
+  if (verbosity >= 4) return 'debug';
+  return 'info';
 }

@@ -1,4 +1,5 @@
 import { formatCidr, networkOf, parseCidr, parseIp } from '@wherry/basics';
+import { ascending } from '@wherry/basics/compare';
 import type { Match, RuleOption, Rule, Target } from './model.ts';
 import { renderRule } from './render.ts';
 
@@ -33,7 +34,7 @@ export function canonicalRule(rule: Rule): Rule {
     .map(canonicalMatch)
     // `-m tcp` without options is redundant beside `-p tcp`.
     .filter((match) => match.options.length > 0)
-    .toSorted((a, b) => compareText(a.name, b.name));
+    .toSorted((a, b) => ascending(a.name, b.name));
   return { header, matches, target: rule.target === undefined ? undefined : canonicalTarget(rule.target) };
 }
 
@@ -81,7 +82,7 @@ function canonicalMatch(match: Match): Match {
     addDefault(options, '--name', 'DEFAULT');
     if (!options.some((option) => option.name === '--rdest')) addDefault(options, '--rsource');
   }
-  return { name: match.name, options: options.toSorted((a, b) => compareText(a.name, b.name)) };
+  return { name: match.name, options: options.toSorted((a, b) => ascending(a.name, b.name)) };
 }
 
 function canonicalOption(match: string, option: RuleOption): RuleOption {
@@ -90,7 +91,7 @@ function canonicalOption(match: string, option: RuleOption): RuleOption {
   if (option.name === '--probability') return { ...option, values: [String(Math.round(Number(value) * 2 ** 31))] };
   if (option.name === '--mark') return { ...option, values: [maskedValue(value)] };
   if (match === 'conntrack' && value.includes(','))
-    return { ...option, values: [value.split(',').toSorted(compareText).join(',')] };
+    return { ...option, values: [value.split(',').toSorted(ascending).join(',')] };
   return option;
 }
 
@@ -99,7 +100,7 @@ function canonicalTarget(target: Target): Target {
     ({ name, values }) => name !== '--reject-with' || !defaultRejections.has(values[0] ?? ''),
   );
   if (target.name === 'MARK') options = options.map(canonicalSetMark);
-  return { ...target, options: options.toSorted((a, b) => compareText(a.name, b.name)) };
+  return { ...target, options: options.toSorted((a, b) => ascending(a.name, b.name)) };
 }
 
 /**
@@ -129,8 +130,4 @@ function hex(value: number): string {
 
 function addDefault(options: RuleOption[], name: string, ...values: readonly string[]): void {
   if (!options.some((option) => option.name === name)) options.push({ name, values, negated: false });
-}
-
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -17,7 +17,8 @@ export async function readiness(): Promise<Table> {
   const beforeUpstream = performance.now();
   await using upstream = await UpstreamProcess.startIfNamed(apiserver);
   const firstOfUpstream = performance.now() - beforeUpstream;
-  const [later, laterOfUpstream]: [number[], number[]] = [[], []];
+  const later: number[] = [];
+  const laterOfUpstream: number[] = [];
   for (let i = 0; i < laterStarts; i++) {
     await apiserver.stop();
     later.push(await apiserver.start(environment));

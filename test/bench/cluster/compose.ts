@@ -28,8 +28,9 @@ export async function compose(): Promise<Table> {
 
 async function memoryOf(host: ComposeHost): Promise<[string, number][]> {
   const lines = (await host.docker('stats', '--no-stream', '--format', '{{.Name}} {{.MemUsage}}')).trim().split('\n');
+  const mebibytesPerUnit: Record<string, number> = { KiB: 1 / 1024, MiB: 1, GiB: 1024 };
   return lines.map((line) => {
     const [, name = '', amount = '', unit = ''] = /^(\S+) ([\d.]+)(\w+)/.exec(line) ?? [];
-    return [name, Number(amount) * (unit === 'GiB' ? 1024 : unit === 'KiB' ? 1 / 1024 : 1)];
+    return [name, Number(amount) * (mebibytesPerUnit[unit] ?? 1)];
   });
 }

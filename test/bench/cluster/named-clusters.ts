@@ -7,7 +7,10 @@ const named = '--name=bench';
 
 /** Measures `wherry up --name`, in turns with the cluster whose only node is this host. */
 export async function namedClusters(): Promise<Table> {
-  const [plain, one, three, again]: [number[], number[], number[], number[]] = [[], [], [], []];
+  const plain: number[] = [];
+  const one: number[] = [];
+  const three: number[] = [];
+  const again: number[] = [];
   // The first run fills the compile cache.
   await time('up', named);
   await time('down', named);

@@ -75,7 +75,8 @@ export async function playAndWhy(): Promise<Table> {
 async function podRows(cells: (ownMs: number[], otherMs: number[]) => string[]): Promise<string[][]> {
   const rows = [];
   for (const image of ['nginx', 'unknown']) {
-    const [own, other]: [Sample[], Sample[]] = [[], []];
+    const own: Sample[] = [];
+    const other: Sample[] = [];
     for (let i = 0; i < rounds; i++) {
       own.push(await play('--programs', image));
       other.push(await play(undefined, image));

@@ -19,18 +19,22 @@ const timeWhenReady = `new Promise((resolve, reject) => setInterval(() => {
 export async function playground(): Promise<Table> {
   using server = await servePlayground();
   await using browser = await startBrowser();
-  const [first, reloads, references]: [number[], number[], number[]] = [[], [], []];
+  const first: number[] = [];
+  const reloads: number[] = [];
+  const references: number[] = [];
   const urls = new Set<string>();
   for (let round = 0; round < rounds; round++) {
     const startMs = performance.now();
     await runProgram(process.execPath, ['--input-type=module', '-e', inNode], { timeoutMs: 120_000 });
     references.push(performance.now() - startMs);
     await using page = await browser.newPage();
-    page.on('request', (request) => request.url().startsWith(server.url) && urls.add(request.url()));
-    for (const samples of [first, reloads]) {
-      await (samples === first ? page.goto(`${server.url}index.html#/picture`) : page.reload());
-      samples.push(await page.evaluate<number>(timeWhenReady));
-    }
+    page.on('request', (request) => {
+      if (request.url().startsWith(server.url)) urls.add(request.url());
+    });
+    await page.goto(`${server.url}index.html#/picture`);
+    first.push(await page.evaluate<number>(timeWhenReady));
+    await page.reload();
+    reloads.push(await page.evaluate<number>(timeWhenReady));
   }
   const sizes = [...urls].map((url) => gzipSync(readFileSync(url.replace(server.url, `${server.folder}/`))).length);
   const cells = (ms: number): string[] => [duration(ms), duration(median(references)), ratio(median(references) / ms)];

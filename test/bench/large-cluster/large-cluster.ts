@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { deployments, namespaces, nodes, serviceAccounts, services, type Node } from '@wherry/api';
+import { deployments, namespaces, nodes, serviceAccounts, services, isNodeReady } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import { Informer, type RestClient } from '@wherry/client';
 import { type ControlPlane, startControlPlane } from '../../harness/control-plane/control-plane.ts';
@@ -74,7 +74,8 @@ export class LargeCluster implements AsyncDisposable {
 
   pidsOf(name: DaemonName): number[] {
     const { apiserver, controllerManager, scheduler } = this.plane;
-    return name === 'apiserver' ? apiserver.pids() : [(name === 'scheduler' ? scheduler : controllerManager).pid];
+    if (name === 'apiserver') return apiserver.pids();
+    return [name === 'scheduler' ? scheduler.pid : controllerManager.pid];
   }
 
   /** Adds one step. Resolves when all its pods are available. */
@@ -140,7 +141,9 @@ export class LargeCluster implements AsyncDisposable {
 
   #watch(): void {
     const nodeInformer = new Informer(this.client, nodes);
-    nodeInformer.addHandler({ onUpdate: (_, node) => void (isReady(node) || this.lostNodes.add(node.metadata.name)) });
+    nodeInformer.addHandler({
+      onUpdate: (_, node) => void (isNodeReady(node) || this.lostNodes.add(node.metadata.name)),
+    });
     const deploymentInformer = new Informer(this.client, deployments);
     deploymentInformer.addHandler({
       onUpdate: (_, { metadata: { name, uid = '' }, status }) => {
@@ -156,8 +159,4 @@ export class LargeCluster implements AsyncDisposable {
       await running;
     });
   }
-}
-
-function isReady({ status }: Node): boolean {
-  return status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') === true;
 }

@@ -48,12 +48,15 @@ async function start(isUpstream: boolean, parts: AsyncDisposableStack): Promise<
 
 async function createAndSchedule(contender: Contender): Promise<number> {
   const { client } = contender;
-  const namespace = `turn-${contender.turn++}`;
+  const namespace = `turn-${contender.turn}`;
+  contender.turn++;
   await prepareNamespace(client, namespace);
   const path = `/api/v1/namespaces/${namespace}/pods`;
-  const areScheduled = async (): Promise<boolean> =>
-    (await contender.plane.client.resource(pods).list({ namespace, fieldSelector: 'spec.nodeName=', limit: 1 })).items
-      .length === 0;
+  const areScheduled = async (): Promise<boolean> => {
+    const unscheduled = { namespace, fieldSelector: 'spec.nodeName=', limit: 1 };
+    const { items } = await contender.plane.client.resource(pods).list(unscheduled);
+    return items.length === 0;
+  };
   const startedMs = performance.now();
   await each(podCount, clients, (n) => client.ask('POST', path, { body: benchPod(n) }));
   // Upstream would end a watch that falls behind on a busy machine.

@@ -44,9 +44,10 @@ async function repeat(session: ClientHttp2Session): Promise<void> {
 /** Sends a write, a list or one of two reads, in turn. */
 function ask(session: ClientHttp2Session, n: number): Promise<{ status: number; retryAfter: string | undefined }> {
   const body = n % 4 === 0 ? benchConfigMap(`overload-${process.pid}-${n}`) : undefined;
+  const readPath = n % 4 === 1 ? `${path}?limit=500` : `${path}/map-${n % 500}`;
   const stream = session.request({
     ':method': body === undefined ? 'GET' : 'POST',
-    ':path': body !== undefined ? path : n % 4 === 1 ? `${path}?limit=500` : `${path}/map-${n % 500}`,
+    ':path': body === undefined ? readPath : path,
     'content-type': 'application/json',
     'impersonate-user': user,
   });

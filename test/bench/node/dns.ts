@@ -101,7 +101,8 @@ class DnsClient {
 
   /** Returns whether a response arrived. */
   async ask(question: Buffer): Promise<boolean> {
-    const id = (this.#id = (this.#id + 1) & 0xffff);
+    this.#id = (this.#id + 1) & 0xffff;
+    const id = this.#id;
     const message = Buffer.from(question);
     message.writeUInt16BE(id, 0);
     const answered = Promise.withResolvers<boolean>();

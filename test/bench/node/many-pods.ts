@@ -1,4 +1,4 @@
-import { type Pod, pods } from '@wherry/api';
+import { pods, isPodReady, type Pod } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { cluster, docker } from './cluster.ts';
@@ -58,9 +58,7 @@ async function timeUntilReady(watch: AsyncIterable<{ object: unknown }>, started
   for await (const { object } of watch) {
     const { metadata, status } = object as Pod;
     if (status?.phase === 'Failed') throw new Error(`${metadata.name} failed: ${status.reason}: ${status.message}`);
-    if (status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True')) {
-      ready.add(metadata.name);
-    }
+    if (isPodReady({ status })) ready.add(metadata.name);
     if (ready.size === podCount) return performance.now() - startedMs;
   }
   throw new Error(`${ready.size} of ${podCount} pods are ready after ${timeoutMs / 1_000} s`);

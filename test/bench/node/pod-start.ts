@@ -14,7 +14,8 @@ const command = ['sleep', '3600'];
 export async function podStart(): Promise<Table> {
   await using client = await cluster();
   const sandboxImage = await sandboxImageOf(client);
-  const [podMs, bareMs]: [number[], number[]] = [[], []];
+  const podMs: number[] = [];
+  const bareMs: number[] = [];
   for (let i = 0; i < sampleCount; i++) {
     podMs.push(await timePod(client, podOf(`bench-${i}`)));
     bareMs.push(await timeBare(sandboxImage));

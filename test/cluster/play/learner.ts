@@ -11,7 +11,11 @@ export function commandsFor(kubeconfig: string) {
   const background = (program: string, args: string[]) => {
     const started = start(program, args, env);
     const shows = (text: string | RegExp) => eventually(() => expect(started.output()).toMatch(text));
-    return { ...started, shows, [Symbol.asyncDispose]: async () => void (started.child.kill(), await started.exited) };
+    const stop = async (): Promise<void> => {
+      started.child.kill();
+      await started.exited;
+    };
+    return { ...started, shows, [Symbol.asyncDispose]: stop };
   };
   return {
     kubectl: (text: string, input = '') => ok('sh', line(text), { env, input }),
@@ -24,7 +28,11 @@ export function commandsFor(kubeconfig: string) {
     terminal(text: string) {
       const started = background('script', ['-qec', `exec ${kubectl} ${text}`, '/dev/null']);
       const type = (typed: string): void => void started.child.stdin!.write(`${typed}\r`);
-      const prompt = () => eventually(() => (type(''), expect(started.output()).toMatch(/# /)));
+      const prompt = () =>
+        eventually(() => {
+          type('');
+          expect(started.output()).toMatch(/# /);
+        });
       return { ...started, type, prompt };
     },
     /** Runs `kubectl proxy` or `kubectl port-forward`. */

@@ -43,10 +43,8 @@ export function poolAddressAssigner(state: LoadBalancerState, pool: AddressPool,
     const current = currentAddress(service);
     if (current !== undefined && problemWith(current, service) === undefined) return { address: current };
     const address = findFreeAddress(pool, family, (free) => !users.has(free) && !ofNodes.has(free));
-    return {
-      address,
-      problem: address === undefined ? `the pool has no free ${family === 6 ? 'IPv6 ' : ''}address` : undefined,
-    };
+    if (address !== undefined) return { address };
+    return { problem: `the pool has no free ${family === 6 ? 'IPv6 ' : ''}address` };
   }
 
   function currentAddress(service: Service): string | undefined {

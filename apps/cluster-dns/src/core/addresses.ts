@@ -4,7 +4,7 @@ import { formatIp, parseIp } from '@wherry/basics';
 export function ipToLabel(ip: string): string {
   if (!ip.includes(':')) return ip.replaceAll('.', '-');
   const label = ip.toLowerCase().replaceAll(':', '-');
-  return `${label.startsWith('-') ? '0' : ''}${label}${label.endsWith('-') ? '0' : ''}`;
+  return label.replace(/^-/, '0-').replace(/-$/, '-0');
 }
 
 /** Converts a label such as `1-2-3-4` or `2001-db8--1` to an IP. Returns undefined for other labels. */

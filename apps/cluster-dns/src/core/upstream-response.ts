@@ -99,6 +99,7 @@ function readSections(
   const ttl = negative ? negativeTtl : minTtl;
   // The OPT record can only be cut off if it is the last record. Otherwise all additional records are removed.
   const optIsLast = optAt === undefined || ttlsAt.every((ttlAt) => ttlAt < (optAt as number));
+  const optCount = optAt === undefined ? 0 : 1;
   return {
     bytes,
     rcode,
@@ -107,7 +108,7 @@ function readSections(
     ttl: cacheable && Number.isFinite(ttl) ? ttl : 0,
     negative,
     end: optIsLast ? (optAt ?? at) : additionalsAt,
-    additionals: optIsLast ? additionals - (optAt === undefined ? 0 : 1) : 0,
+    additionals: optIsLast ? additionals - optCount : 0,
   };
 }
 
@@ -147,7 +148,9 @@ export function adaptResponse(
   copy.writeUInt16BE(1, 4);
   const isWhole = bodyEnd === end && !lacksQuestion;
   if (!isWhole) copy.fill(0, 6, 10);
-  copy.writeUInt16BE((isWhole ? upstreamResponse.additionals : 0) + (edns === undefined ? 0 : 1), 10);
+  const keptAdditionals = isWhole ? upstreamResponse.additionals : 0;
+  const optCount = edns === undefined ? 0 : 1;
+  copy.writeUInt16BE(keptAdditionals + optCount, 10);
   for (const at of upstreamResponse.ttlsAt) {
     if (at >= bodyEnd) break;
     copy.writeUInt32BE(Math.max(0, bytes.readUInt32BE(at) - ageSeconds), at);

@@ -167,6 +167,8 @@ export class Forwarder {
 }
 
 function cacheKey({ labels, type, flags, edns }: DnsRequest, generation: number): string {
-  const variant = (edns?.dnssecOk === true ? 1 : 0) + ((flags & flagCheckingDisabled) === 0 ? 0 : 2);
+  let variant = 0;
+  if (edns?.dnssecOk === true) variant |= 1;
+  if ((flags & flagCheckingDisabled) !== 0) variant |= 2;
   return `${generation} ${variant} ${type} ${labels.map((label) => `${label.length}.${label}`).join('')}`;
 }

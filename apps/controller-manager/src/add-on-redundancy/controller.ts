@@ -1,8 +1,8 @@
-import { addOnNames, type Deployment, deployments, type Node, nodes, pods } from '@wherry/api';
+import { addOnNames, deployments, nodes, pods, isNodeReady, type Deployment, type Node } from '@wherry/api';
 import { deepEqual, labelSelectorRequirements } from '@wherry/apimachinery';
 import { type Cache, changeInput, type Controller, objectInput } from '../runner/controller.ts';
 import { selectPods } from '../runner/select-pods.ts';
-import { isNodeReady, type MoveBackOff, reconcileRedundancy, type RedundancyView } from './reconcile.ts';
+import { type MoveBackOff, reconcileRedundancy, type RedundancyView } from './reconcile.ts';
 
 const namespace = 'kube-system';
 

@@ -1,11 +1,11 @@
 import {
   addOnNames,
-  type Deployment,
   findUntoleratedTaint,
-  getCondition,
   isPodReady,
   isPodTerminal,
   matchesNodeAffinity,
+  isNodeReady,
+  type Deployment,
   type Node,
   type Pod,
 } from '@wherry/api';
@@ -45,10 +45,6 @@ export function reconcileRedundancy(view: RedundancyView, now: number): Plan<Mov
   return spread({ ...view, pods }, now);
 }
 
-export function isNodeReady({ status }: Node): boolean {
-  return getCondition(status?.conditions, 'Ready')?.status === 'True';
-}
-
 /** A lost or drained node causes no scale-down, which could delete the pod on the other node. */
 function wantedReplicas({ deployment, nodes }: RedundancyView): number | undefined {
   if (nodes.length < 2) return 1;
@@ -64,6 +60,7 @@ function hasReplicasOfUser({ metadata }: Deployment): boolean {
   return owners.length === 0 || owners.some(({ name }) => !own.includes(name));
 }
 
+/** Deletes the newest pod if all pods share a node, and another node could run its replacement. */
 function spread({ deployment, nodes, pods, memory }: RedundancyView, now: number): Plan<MoveBackOff> {
   if (pods.length < 2 || !isSettled(deployment, pods)) return { remember: memory };
   const pod = pods.reduce((a, b) => (createdAt(a) > createdAt(b) ? a : b));

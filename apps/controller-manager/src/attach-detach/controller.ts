@@ -6,6 +6,7 @@ import {
   persistentVolumes,
   pods,
   volumeAttachments,
+  isNodeReady,
   type Node,
   type Pod,
   type VolumeAttachment,
@@ -13,7 +14,7 @@ import {
 import { keyOf } from '@wherry/client';
 import { changeInput, objectInput, type Cache, type Controller } from '../runner/controller.ts';
 import { attachedVolumeAnnotation, csiVolumesOf } from '../runner/indexes.ts';
-import { attachedVolumesOf, isManaged, isOutOfService, isReady } from './node-volumes.ts';
+import { attachedVolumesOf, isManaged, isOutOfService } from './node-volumes.ts';
 import { reconcileAttachments, type DetachOptions } from './reconcile.ts';
 import { needsVolumes, readAttachView, type AttachMemory, type AttachView } from './view.ts';
 
@@ -64,7 +65,7 @@ function affectedByNode(old: Node | undefined, node: Node | undefined, cache: Ca
 
 /** The properties of a node that affect all its volumes. */
 function stateOf(node: Node | undefined): string {
-  return node === undefined ? '' : [isReady(node), isOutOfService(node), node.metadata.uid, isManaged(node)].join();
+  return node === undefined ? '' : [isNodeReady(node), isOutOfService(node), node.metadata.uid, isManaged(node)].join();
 }
 
 function difference(a: readonly string[], b: readonly string[]): Set<string> {
@@ -82,5 +83,6 @@ function volumesOfClaim(key: string, cache: Cache): string[] {
 function volumesOfAttachment({ metadata, spec }: VolumeAttachment, cache: Cache): string[] {
   const annotated = metadata.annotations?.[attachedVolumeAnnotation];
   const volume = cache.get(persistentVolumes, spec.source.persistentVolumeName ?? '');
-  return [...(annotated === undefined ? [] : [annotated]), ...(volume === undefined ? [] : csiVolumesOf(volume))];
+  const names = volume === undefined ? [] : csiVolumesOf(volume);
+  return annotated === undefined ? names : [annotated, ...names];
 }

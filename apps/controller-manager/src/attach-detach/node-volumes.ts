@@ -1,12 +1,8 @@
-import { controllerManagedAttachAnnotation, getCondition, type Node } from '@wherry/api';
+import { controllerManagedAttachAnnotation, type Node } from '@wherry/api';
 import type { PatchStep } from '../runner/plan.ts';
 
 export function isManaged(node: Node | undefined): node is Node {
   return node?.metadata.annotations?.[controllerManagedAttachAnnotation] !== undefined;
-}
-
-export function isReady(node: Node): boolean {
-  return getCondition(node.status?.conditions, 'Ready')?.status === 'True';
 }
 
 /** Whether an administrator has declared that the node is switched off. */

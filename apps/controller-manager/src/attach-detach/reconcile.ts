@@ -1,15 +1,8 @@
-import { allowsMultiAttach, uniqueVolumeName, type Node, type VolumeAttachment } from '@wherry/api';
+import { allowsMultiAttach, uniqueVolumeName, isNodeReady, type Node, type VolumeAttachment } from '@wherry/api';
 import { attachedVolumeAnnotation } from '../runner/indexes.ts';
 import type { CreateStep, DeleteStep, PatchStep, Plan, PlannedEvent } from '../runner/plan.ts';
 import { attachFailed, attachSucceeded, multiAttachRefused } from './events.ts';
-import {
-  attachedVolumesOf,
-  isManaged,
-  isOutOfService,
-  isReady,
-  listAsAttached,
-  unlistAsAttached,
-} from './node-volumes.ts';
+import { attachedVolumesOf, isManaged, isOutOfService, listAsAttached, unlistAsAttached } from './node-volumes.ts';
 import { attachmentName, type AttachMemory, type AttachView, type VolumeUser } from './view.ts';
 
 export interface DetachOptions {
@@ -126,7 +119,7 @@ class Round {
     const since = this.#view.memory?.unwantedSince.get(nodeName) ?? this.#now;
     this.#unwantedSince.set(nodeName, since);
     if (node && (!node.status?.volumesInUse?.includes(this.#volumeName) || isOutOfService(node))) return true;
-    if ((node && isReady(node)) || !this.#options.forcesDetachOnTimeout) return false;
+    if ((node && isNodeReady(node)) || !this.#options.forcesDetachOnTimeout) return false;
     const remainingMs = since + maxWaitForUnmountMs - this.#now;
     if (remainingMs > 0) this.#requeueAfter(remainingMs);
     return remainingMs <= 0;
@@ -164,8 +157,9 @@ class Round {
       this.#requeueAfter(attachTimeoutMs - waitedMs);
       return;
     }
+    const cause = error === undefined ? '' : `: ${error}`;
     const message = isLeaving
-      ? `volume attachment is being deleted${error === undefined ? '' : `: ${error}`}`
+      ? `volume attachment is being deleted${cause}`
       : (error ?? `timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${volumeHandle}`);
     for (const user of users) this.#events.push(attachFailed(user, message));
     this.#requeueAfter(attachTimeoutMs);

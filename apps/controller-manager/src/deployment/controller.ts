@@ -16,7 +16,9 @@ export function deploymentController(workers: number): Controller<DeploymentView
       objectInput(deployments, (deployment) => [keyOf(deployment)]),
       objectInput(replicaSets, (set, cache) => ownerKeysOf(deployments, set, cache)),
       // The strategy Recreate waits until the last old pod is deleted.
-      changeInput(pods, (old, pod, cache) => (old !== undefined && pod === undefined ? recreatingOf(old, cache) : [])),
+      changeInput(pods, (old, pod, cache) =>
+        old !== undefined && pod === undefined ? deploymentsWaitingFor(old, cache) : [],
+      ),
     ],
     outputs: {
       'deployments.apps': ['patch', 'status'],
@@ -46,7 +48,8 @@ export function deploymentController(workers: number): Controller<DeploymentView
   };
 }
 
-function recreatingOf(pod: Pod, cache: Cache): string[] {
+/** Returns the key of the pod's Deployment if its strategy is Recreate. */
+function deploymentsWaitingFor(pod: Pod, cache: Cache): string[] {
   const owner = controllerOf(pod);
   if (owner?.kind !== 'ReplicaSet') return [];
   const set = cache.get(replicaSets, `${pod.metadata.namespace ?? ''}/${owner.name}`);

@@ -1,4 +1,5 @@
 import { samePodTemplate, type Deployment, type PodTemplateSpec, type ReplicaSet } from '@wherry/api';
+import { ascending } from '@wherry/basics/compare';
 
 export const templateHashLabel = 'pod-template-hash';
 
@@ -55,5 +56,5 @@ function withoutHash(template: PodTemplateSpec | undefined): PodTemplateSpec | u
 }
 
 function compareText(a = '', b = ''): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  return ascending(a, b);
 }

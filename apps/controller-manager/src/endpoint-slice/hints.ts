@@ -1,4 +1,4 @@
-import { getCondition, type Endpoint, type Node, type Service } from '@wherry/api';
+import { isNodeReady, type Endpoint, type Node, type Service } from '@wherry/api';
 import { quantityMilliValue } from '@wherry/apimachinery';
 import { hasAutoTopology } from '../runner/indexes.ts';
 import { endpointKey, zoneLabel } from './endpoint.ts';
@@ -36,7 +36,7 @@ export function hintsFor(service: Service, endpoints: readonly Endpoint[], nodes
 export function weightOf(node: Node | undefined): { zone: string | undefined; cpuMilli: number } | undefined {
   const labels = node?.metadata.labels ?? {};
   const isControlPlane = ['control-plane', 'master'].some((role) => `node-role.kubernetes.io/${role}` in labels);
-  if (isControlPlane || getCondition(node?.status?.conditions, 'Ready')?.status !== 'True') return undefined;
+  if (isControlPlane || !isNodeReady(node)) return undefined;
   return { zone: labels[zoneLabel], cpuMilli: quantityMilliValue(node?.status?.allocatable?.['cpu'] ?? '0') };
 }
 

@@ -6,6 +6,7 @@ import {
   type Pod,
   type Service,
 } from '@wherry/api';
+import { ascending } from '@wherry/basics/compare';
 import { endpointHostname, canBeEndpoint, groupByTargetPorts, needsEndpoints } from './endpoint-pods.ts';
 
 interface Entry {
@@ -27,13 +28,13 @@ export function endpointSubsets(service: Service, pods: readonly Pod[]): Endpoin
       .map(
         (pod): Entry => ({ address: addressOf(service, pod) as EndpointAddress, ready: tolerant || isPodReady(pod) }),
       )
-      .toSorted((a, b) => compare(addressKey(a), addressKey(b)));
+      .toSorted((a, b) => ascending(addressKey(a), addressKey(b)));
     const addresses = (ready: boolean) =>
       entries.filter((entry) => entry.ready === ready).map(({ address }) => address);
     return subset(
       addresses(true),
       addresses(false),
-      ports.toSorted((a, b) => compare(portKey(a), portKey(b))),
+      ports.toSorted((a, b) => ascending(portKey(a), portKey(b))),
     );
   };
   if ((service.spec.ports ?? []).length === 0) return serving.length === 0 ? [] : [subsetOf(serving, [])];
@@ -47,7 +48,7 @@ export function endpointSubsets(service: Service, pods: readonly Pod[]): Endpoin
       ),
     )
     .map((one) => ({ one, order: JSON.stringify(one.ports) }))
-    .toSorted((a, b) => compare(a.order, b.order))
+    .toSorted((a, b) => ascending(a.order, b.order))
     .map(({ one }) => one);
 }
 
@@ -111,7 +112,4 @@ function addressKey({ address, ready }: Entry): string {
 }
 function portKey({ name = '', port, protocol = '' }: EndpointPort): string {
   return `${name} ${String(port).padStart(5, '0')} ${protocol}`;
-}
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -80,14 +80,9 @@ class Graph {
     if (object !== undefined && concerns(object) && !(old !== undefined && sameTies(old, object))) {
       woken.add(key(resource, object));
     }
-    const falls =
-      object === undefined
-        ? old
-        : isDeletedInForeground(object) && !(old && isDeletedInForeground(old))
-          ? object
-          : undefined;
-    if (falls !== undefined) {
-      for (const item of this.#dependents(falls, cache)) woken.add(`${item.resource}|${keyOf(item.object)}`);
+    const leaving = leavingOwner(old, object);
+    if (leaving !== undefined) {
+      for (const item of this.#dependents(leaving, cache)) woken.add(`${item.resource}|${keyOf(item.object)}`);
     }
     // An owner may wait for the deletion of this object.
     const kept = new Set(object?.metadata.ownerReferences?.map((reference) => JSON.stringify(reference)));
@@ -186,4 +181,11 @@ function sameTies(a: KubeObject, b: KubeObject): boolean {
     deepEqual(a.metadata.ownerReferences, b.metadata.ownerReferences) &&
     deepEqual(a.metadata.finalizers, b.metadata.finalizers)
   );
+}
+
+/** Returns the object of a change if the change removes it, or begins its deletion in the foreground. */
+function leavingOwner(old: KubeObject | undefined, object: KubeObject | undefined): KubeObject | undefined {
+  if (object === undefined) return old;
+  if (!isDeletedInForeground(object)) return undefined;
+  return old !== undefined && isDeletedInForeground(old) ? undefined : object;
 }

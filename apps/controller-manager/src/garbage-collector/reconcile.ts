@@ -68,13 +68,13 @@ function collect({ item, owners, dependents }: GarbageCollectorView): Plan {
     const circular = dependents.some(({ object }) => isDeletedInForeground(object));
     return { patch: circular ? [stopBlocking(item)] : [], delete: [deletion(item, 'Foreground', !circular)] };
   }
-  const { finalizers } = item.object.metadata;
-  const policy = finalizers?.includes(orphanFinalizer)
-    ? 'Orphan'
-    : finalizers?.includes(foregroundFinalizer)
-      ? 'Foreground'
-      : 'Background';
-  return { delete: [deletion(item, policy, true)] };
+  return { delete: [deletion(item, propagationPolicyOf(item.object.metadata.finalizers), true)] };
+}
+
+function propagationPolicyOf(finalizers: readonly string[] | undefined): 'Orphan' | 'Foreground' | 'Background' {
+  if (finalizers?.includes(orphanFinalizer)) return 'Orphan';
+  if (finalizers?.includes(foregroundFinalizer)) return 'Foreground';
+  return 'Background';
 }
 
 function orphanDependents({ item, dependents }: GarbageCollectorView): Plan {

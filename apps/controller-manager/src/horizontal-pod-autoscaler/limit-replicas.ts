@@ -71,10 +71,10 @@ export function limitReplicas(
     behavior === undefined
       ? limitOf(spec, current, stable)
       : limitByRules(spec, up, down, current, stable, history, now);
+  const whyStabilized = behavior !== undefined && wanted >= current ? lowerBefore : higherBefore;
   return {
     replicas: limit.replicas,
-    stabilized:
-      stable === wanted ? undefined : behavior !== undefined && wanted >= current ? lowerBefore : higherBefore,
+    stabilized: stable === wanted ? undefined : whyStabilized,
     limited: limit.replicas !== stable,
     limit: limit.why,
     history: addRecommendation(history, wanted, Math.max(upMs, downMs), now),

@@ -1,4 +1,4 @@
-import { getCondition, type Pod } from '@wherry/api';
+import { readyCondition, type Pod } from '@wherry/api';
 import type { PodMetric, PodMetrics } from './metric-result.ts';
 
 /** Periods after the start of a pod during which its CPU metrics may be ignored. */
@@ -43,7 +43,7 @@ export function groupPodsByMetrics(
 
 /** Whether a pod is still starting. Its CPU usage is then higher than usual, so it is ignored. */
 function isStarting(pod: Pod, metric: PodMetric, periods: PodStartPeriods, now: number): boolean {
-  const ready = getCondition(pod.status?.conditions, 'Ready');
+  const ready = readyCondition(pod);
   const startedAt = pod.status?.startTime;
   if (ready === undefined || startedAt === undefined) return true;
   const startedMs = Date.parse(startedAt);

@@ -8,6 +8,8 @@ import {
   nodes,
   pods,
   serviceAccounts,
+  isNodeReady,
+  readyCondition,
   type Namespace,
   type Node,
 } from '@wherry/api';
@@ -59,7 +61,7 @@ async function heartbeat(name: string): Promise<void> {
   await lease
     .patch(name, { spec }, { namespace: 'kube-node-lease', type: 'merge' })
     .catch(() => lease.create({ metadata: { name, namespace: 'kube-node-lease' }, spec }));
-  if (getCondition((await getNode(name)).status?.conditions, 'Ready')?.status !== 'True') await reportReady(name);
+  if (!isNodeReady(await getNode(name))) await reportReady(name);
 }
 
 const getNode = (name: string) => cluster.client.resource(nodes).get(name);
@@ -104,14 +106,14 @@ test('a node without heartbeats becomes Unknown and is tainted, its pods are evi
   try {
     const silent = await eventually(async () => {
       const node = await getNode('dead');
-      const told = getCondition(node.status?.conditions, 'Ready')?.status === 'Unknown';
+      const told = readyCondition(node)?.status === 'Unknown';
       return told && effects(node).length === 2 && node;
     });
     expect(effects(silent)).toEqual([
       'node.kubernetes.io/unreachable:NoExecute',
       'node.kubernetes.io/unreachable:NoSchedule',
     ]);
-    expect(getCondition(silent.status?.conditions, 'Ready')).toMatchObject({
+    expect(readyCondition(silent)).toMatchObject({
       status: 'Unknown',
       reason: 'NodeStatusUnknown',
       message: 'Kubelet stopped posting node status.',
@@ -129,7 +131,7 @@ test('a node without heartbeats becomes Unknown and is tainted, its pods are evi
     });
     const long = await cluster.client.resource(pods).get('long', { namespace });
     expect(long.metadata.deletionTimestamp).toBeUndefined();
-    expect(getCondition(long.status?.conditions, 'Ready')?.status).toBe('False');
+    expect(readyCondition(long)?.status).toBe('False');
     live.push('dead');
     for (const name of live) await eventually(async () => effects(await getNode(name)).length === 0);
   } finally {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { deployments, events, getCondition, pods, replicaSets } from '@wherry/api';
+import { deployments, events, getCondition, pods, replicaSets, isPodReady } from '@wherry/api';
 import { startCluster, type Cluster } from '@wherry/harness/control-plane/simulated-cluster';
 import { eventually } from '@wherry/harness/wait';
 import { listItems, webDeployment } from '../testing/cluster.ts';
@@ -59,7 +59,7 @@ test('a rolling update keeps all replicas available, and a rollback reuses the o
   const rolledOut = (revision: string, image: string) =>
     eventually(async () => {
       const all = await listItems(cluster, pods, namespace);
-      const serving = all.filter((pod) => getCondition(pod.status?.conditions, 'Ready')?.status === 'True');
+      const serving = all.filter(isPodReady);
       fewest = Math.min(fewest, serving.filter((pod) => pod.metadata.deletionTimestamp === undefined).length);
       const found = await getWeb();
       return (

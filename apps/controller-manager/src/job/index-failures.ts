@@ -48,9 +48,11 @@ export function lastFailedPodByIndex(job: Job, failed: readonly Pod[], taken: Co
  * index.
  */
 export function failureCountAnnotations(job: Job, last: Pod | undefined): Record<string, string> {
-  const counted = last !== undefined && countsAsFailure(job, last);
-  const ignored = last === undefined ? 0 : countOf(last, ignoredKey) + (counted ? 0 : 1);
-  const failures = last === undefined ? 0 : countOf(last, failuresKey) + (counted ? 1 : 0);
+  if (last === undefined) return { [failuresKey]: '0' };
+  let failures = countOf(last, failuresKey);
+  let ignored = countOf(last, ignoredKey);
+  if (countsAsFailure(job, last)) failures++;
+  else ignored++;
   return { [failuresKey]: String(failures), ...(ignored > 0 ? { [ignoredKey]: String(ignored) } : {}) };
 }
 

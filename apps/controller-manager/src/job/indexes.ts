@@ -17,7 +17,10 @@ export function parseIndexes(text: string | undefined, completions: number): Com
 
 export function formatIndexes(indexes: CompletionIndexes): string {
   return indexes
-    .map(([from, to]) => (from === to ? `${from}` : `${from}${to === from + 1 ? ',' : '-'}${to}`))
+    .map(([from, to]) => {
+      if (from === to) return `${from}`;
+      return to === from + 1 ? `${from},${to}` : `${from}-${to}`;
+    })
     .join(',');
 }
 

@@ -113,7 +113,8 @@ export class ManifestsController {
       if (files !== this.#folder.files) {
         ({ files } = this.#folder);
         parsed = await parseManifestFiles(files);
-        [dueMs, retryMs] = [0, checkPeriodMs];
+        dueMs = 0;
+        retryMs = checkPeriodMs;
       }
       if (performance.now() < dueMs) continue;
       const failures = await applier.applyAll(parsed.manifests, leading);

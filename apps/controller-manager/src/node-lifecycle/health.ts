@@ -1,4 +1,4 @@
-import { getCondition, type Lease, type Node, type NodeCondition } from '@wherry/api';
+import { getCondition, readyCondition, type Lease, type Node, type NodeCondition } from '@wherry/api';
 import { formatTime } from '@wherry/client';
 
 /** The last heartbeat of a node. Its time is that of the controller's clock, because the clocks of nodes may differ. */
@@ -27,7 +27,7 @@ export function updateNodeHealth(
   disconnectedMs: number,
   now: number,
 ): NodeHealth {
-  const ready = getCondition(node.status?.conditions, 'Ready');
+  const ready = readyCondition(node);
   const heartbeat = ready?.lastHeartbeatTime;
   const leaseRenewal = lease?.spec.renewTime ?? before?.leaseRenewal;
   // Conditions that this controller has written are no heartbeat.
@@ -78,7 +78,7 @@ export function lacksHeartbeats(
   { gracePeriodMs, startupGracePeriodMs }: GracePeriods,
   now: number,
 ): boolean {
-  const started = getCondition(node.status?.conditions, 'Ready') !== undefined;
+  const started = readyCondition(node) !== undefined;
   return now > health.lastHeartbeatAt + (started ? gracePeriodMs : startupGracePeriodMs);
 }
 

@@ -1,4 +1,4 @@
-import { getCondition, isPodTerminal, type Lease, type Node, type Pod } from '@wherry/api';
+import { isPodTerminal, readyCondition, type Lease, type Node, type Pod } from '@wherry/api';
 import { formatTime } from '@wherry/client';
 import type { PatchStep, Plan, PlannedEvent, UpdateStep } from '../runner/plan.ts';
 import {
@@ -71,7 +71,7 @@ export function reconcileNodeLifecycle(view: NodeLifecycleView, now: number): Pl
   const evictions = grantEvictions(nodes, settings.rates, memory?.limits ?? {}, now);
   for (const node of nodes) {
     const { name } = node.metadata;
-    const ready = getCondition(node.status?.conditions, 'Ready')?.status;
+    const ready = readyCondition(node)?.status;
     const before = memory?.health[name]?.ready;
     if (ready !== 'True' && ready !== undefined) {
       if (before === 'True') events.push(becameNotReady(node));
@@ -110,7 +110,7 @@ function becameNotReady(node: Node): PlannedEvent {
 
 /** Sets the condition Ready of a pod to False, so that Services send no traffic to a node that is not ready. */
 function markNotReady(pod: Pod, now: number): PatchStep[] {
-  const ready = getCondition(pod.status?.conditions, 'Ready');
+  const ready = readyCondition(pod);
   if (ready?.status !== 'True' || isPodTerminal(pod)) return [];
   const { namespace, name, uid } = pod.metadata;
   const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime: formatTime(now) }];

@@ -1,4 +1,4 @@
-import { getCondition, type Node, type Taint } from '@wherry/api';
+import { getCondition, readyCondition, type Node, type Taint } from '@wherry/api';
 import { formatTime } from '@wherry/client';
 
 export const notReadyTaint = 'node.kubernetes.io/not-ready';
@@ -30,7 +30,7 @@ export function evictionTaint(ready: string | undefined): string | undefined {
 export function nodeTaintsOf(node: Node, mayEvict: boolean, keepEviction: boolean, now: number): Taint[] | undefined {
   const current = node.spec.taints ?? [];
   const wanted = wantedNoSchedule(node);
-  const eviction = evictionTaint(getCondition(node.status?.conditions, 'Ready')?.status);
+  const eviction = evictionTaint(readyCondition(node)?.status);
   const timeAdded = formatTime(now);
   const kept = current.filter((taint) => {
     if (taint.effect === 'NoSchedule' && managed.has(taint.key)) return wanted.has(taint.key);

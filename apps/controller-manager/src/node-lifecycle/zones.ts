@@ -1,4 +1,4 @@
-import { getCondition, type Node } from '@wherry/api';
+import { readyCondition, type Node } from '@wherry/api';
 import { evictionTaint } from './taints.ts';
 
 export interface EvictionRates {
@@ -71,11 +71,11 @@ function countsForDisruption({ metadata }: Node): boolean {
 }
 
 function isUnhealthy(node: Node): boolean {
-  return evictionTaint(getCondition(node.status?.conditions, 'Ready')?.status) !== undefined;
+  return evictionTaint(readyCondition(node)?.status) !== undefined;
 }
 
 function isTainted(node: Node): boolean {
-  const wanted = evictionTaint(getCondition(node.status?.conditions, 'Ready')?.status);
+  const wanted = evictionTaint(readyCondition(node)?.status);
   return node.spec.taints?.some((taint) => taint.effect === 'NoExecute' && taint.key === wanted) === true;
 }
 

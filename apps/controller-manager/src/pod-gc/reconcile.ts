@@ -1,4 +1,4 @@
-import { getCondition, isPodTerminal, type Node, type Pod } from '@wherry/api';
+import { isPodTerminal, readyCondition, type Node, type Pod } from '@wherry/api';
 import { formatTime } from '@wherry/client';
 import type { DeleteStep, PatchStep, Plan, Verification } from '../runner/plan.ts';
 
@@ -73,7 +73,7 @@ function excessTerminated({ pods, terminatedThreshold }: PodGcView): Pod[] {
 
 export function isOutOfService(node: Node | undefined): boolean {
   if (node === undefined) return false;
-  const ready = getCondition(node.status?.conditions, 'Ready')?.status;
+  const ready = readyCondition(node)?.status;
   return ready !== 'True' && node.spec.taints?.some((taint) => taint.key === outOfService) === true;
 }
 

@@ -1,4 +1,4 @@
-import { getCondition, isPodReady, type Pod } from '@wherry/api';
+import { isPodReady, readyCondition, type Pod } from '@wherry/api';
 
 /** A pod, and the number of pods with the same owner on its node. The pods of all ReplicaSets of a Deployment count. */
 export interface PodWithRank {
@@ -57,7 +57,7 @@ function magnitude(ageMs: number): number {
 }
 
 function readySince(pod: Pod): number {
-  return Date.parse(getCondition(pod.status?.conditions, 'Ready')?.lastTransitionTime ?? '');
+  return Date.parse(readyCondition(pod)?.lastTransitionTime ?? '');
 }
 
 function createdAt(pod: Pod): number {

@@ -3,6 +3,7 @@ import {
   getCondition,
   isPodAvailable,
   isPodReady,
+  readyCondition,
   type Pod,
   type ReplicaSet,
   type ReplicaSetCondition,
@@ -60,7 +61,7 @@ export function nextAvailableMs(
   if (minReadyMs === 0) return undefined;
   let soonest = Infinity;
   for (const pod of active) {
-    const ready = getCondition(pod.status?.conditions, 'Ready');
+    const ready = readyCondition(pod);
     if (ready?.status !== 'True' || ready.lastTransitionTime === undefined) continue;
     const inMs = Date.parse(ready.lastTransitionTime) + minReadyMs - now;
     if (inMs > 0) soonest = Math.min(soonest, inMs);

@@ -1,4 +1,4 @@
-import { getCondition, serviceCidrs, services } from '@wherry/api';
+import { serviceCidrs, services, readyCondition } from '@wherry/api';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { eventually } from '@wherry/harness/wait';
 import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
@@ -26,7 +26,7 @@ const names = async () => (await listItems(cluster, serviceCidrs)).map(({ metada
 const withReady = (name: string, status: string) =>
   eventually(async () => {
     const found = await cluster.client.resource(serviceCidrs).get(name);
-    return getCondition(found.status?.conditions, 'Ready')?.status === status && found;
+    return readyCondition(found)?.status === status && found;
   });
 
 test.each([

@@ -30,10 +30,10 @@ export interface CountedFileKinds {
 
 /** Returns the disk space that a pod uses. */
 export function diskBytes({ containers, volumes }: PodUsage, { rootfs, logsAndVolumes }: CountedFileKinds): number {
-  const ofContainers = containers.map(
-    ({ rootfsBytes, logBytes }) => (rootfs ? rootfsBytes : 0) + (logsAndVolumes ? logBytes : 0),
-  );
-  return sum(ofContainers) + (logsAndVolumes ? sum([...volumes.values()]) : 0);
+  let bytes = 0;
+  if (rootfs) bytes += sum(containers.map(({ rootfsBytes }) => rootfsBytes));
+  if (logsAndVolumes) bytes += sum(containers.map(({ logBytes }) => logBytes)) + sum([...volumes.values()]);
+  return bytes;
 }
 
 export function sum(numbers: readonly number[]): number {

@@ -11,7 +11,9 @@ export async function openCredentialProviders(
   flags: Readonly<Record<'imageCredentialProviderConfig' | 'imageCredentialProviderBinDir', string>>,
 ): Promise<CredentialProvider[]> {
   const { imageCredentialProviderConfig: path, imageCredentialProviderBinDir: binDir } = flags;
-  return path === '' ? [] : (await readProviders(path, binDir)).map((settings) => new CredentialProvider(settings));
+  if (path === '') return [];
+  const providers = await readProviders(path, binDir);
+  return providers.map((settings) => new CredentialProvider(settings));
 }
 
 /** A program that prints short-lived logins for registries. Like the node's own logins, they serve all pods. */
@@ -35,6 +37,7 @@ export class CredentialProvider {
       const cached = this.#cache.get(key);
       if (cached !== undefined && nowMs < cached.untilMs) return findNodeCredentials(image, cached);
     }
+    // Concurrent pulls from one repository share one run of the program.
     const call = this.#running.get(repository) ?? this.#call(repository, nowMs);
     this.#running.set(repository, call);
     try {
@@ -74,6 +77,7 @@ export class CredentialProvider {
   }
 }
 
+/** Returns the key in the cache for each `cacheKeyType` of a response, the most specific one first. */
 function cacheKeys(repository: string): Map<unknown, string> {
   return new Map(Object.entries({ Image: repository, Registry: parseImageAddress(repository).host, Global: '' }));
 }

@@ -1,5 +1,5 @@
 import { access, constants, readdir, stat } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join, resolve, normalize } from 'node:path';
 import { any, decode, isMap, list, object, optional, required, type Static, string } from '@wherry/apimachinery';
 import { parseDuration, readTextFile } from '@wherry/basics';
 
@@ -26,9 +26,8 @@ export type ProviderSettings = Static<typeof Provider> & { readonly program: str
  */
 export async function readProviders(path: string, binDir: string): Promise<ProviderSettings[]> {
   if (binDir === '') throw new Error('--image-credential-provider-bin-dir is required too');
-  const isFolder = (await stat(path)).isDirectory();
-  const files = isFolder ? (await readdir(path)).filter((name) => /\.(json|ya?ml)$/.test(name)).sort() : [''];
-  const providers = (await Promise.all(files.map((name) => readFile(join(path, name))))).flat();
+  const files = await findFiles(path);
+  const providers = (await Promise.all(files.map(readFile))).flat();
   if (providers.length === 0) throw new Error('providers: Required value: at least 1 item is required');
   const checked: ProviderSettings[] = [];
   for (const provider of providers) {
@@ -41,6 +40,12 @@ export async function readProviders(path: string, binDir: string): Promise<Provi
     checked.push({ ...provider, program });
   }
   return checked;
+}
+
+async function findFiles(path: string): Promise<string[]> {
+  if (!(await stat(path)).isDirectory()) return [normalize(path)];
+  const names = (await readdir(path)).filter((name) => /\.(json|ya?ml)$/.test(name));
+  return names.sort().map((name) => join(path, name));
 }
 
 async function readFile(path: string): Promise<Static<typeof Provider>[]> {

@@ -3,8 +3,9 @@ import { Counter, Gauge, Histogram, type Registry } from '@wherry/daemon/metrics
 /** The reason for syncing a pod, as in upstream's label `operation_type`. */
 export type PodOperation = 'create' | 'update' | 'sync' | 'kill';
 
-// biome-ignore format: one line for each set of buckets
-const podStartBuckets = [0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600];
+const podStartBuckets = [
+  0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600,
+];
 /**
  * Histogram buckets for the duration of requests to the runtime: 14 upper bounds in seconds. The first one is 0.005,
  * and each further one is 2.5 times as large.

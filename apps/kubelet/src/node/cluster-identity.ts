@@ -119,6 +119,10 @@ export class ClusterIdentity {
     return isSuccessor(own, found, others, nowMs);
   }
 
+  /**
+   * Accepts the recorded cluster. A node without pods may also move to another one: if it has no record, or at the first
+   * connection to its only server. If the records prove nothing, the cluster must know this node.
+   */
   async #accepts(found: IdentityRecord, get: ServerReader): Promise<boolean> {
     const isSame = isSameCluster(this.#own, found);
     if (isSame === true) return true;

@@ -1,4 +1,4 @@
-import { nodes } from '@wherry/api';
+import { nodes, readyCondition } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
@@ -56,7 +56,7 @@ afterAll(async () => {
 });
 
 const ready = async (): Promise<string | undefined> =>
-  (await cluster.client.resource(nodes).get('n')).status?.conditions?.find(({ type }) => type === 'Ready')?.status;
+  readyCondition(await cluster.client.resource(nodes).get('n'))?.status;
 const isReady = (): Promise<void> => eventually(async () => expect(await ready()).toBe('True'));
 
 test('a node whose Ready condition was set to Unknown becomes Ready again', async () => {
@@ -64,7 +64,7 @@ test('a node whose Ready condition was set to Unknown becomes Ready again', asyn
   const unknown = { type: 'Ready', status: 'Unknown', reason: 'NodeStatusUnknown', message: 'silent' };
   const patch = { status: { conditions: [unknown] } };
   const after = await cluster.client.resource(nodes).patch('n', patch, { type: 'strategic', subresource: 'status' });
-  expect(after.status?.conditions?.find(({ type }) => type === 'Ready')?.status).toBe('Unknown');
+  expect(readyCondition(after)?.status).toBe('Unknown');
   await isReady();
 });
 

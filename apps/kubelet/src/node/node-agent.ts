@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { nodes, type Node, type NodeStatus, type Taint } from '@wherry/api';
+import { nodes, isNodeReady, type Node, type NodeStatus, type Taint } from '@wherry/api';
 import { deepEqual, isAlreadyExists, isNotFound } from '@wherry/apimachinery';
 import { pause } from '@wherry/basics';
 import { formatTime, type RestClient } from '@wherry/client';
@@ -122,7 +122,7 @@ export class NodeAgent {
     // A node stays Ready while its kubelet restarts. Otherwise, its pods would be removed from the endpoints of
     // Services.
     const isStarting = input.notReady.length > 0 && nowMs - this.#startedAtMs < startGraceMs;
-    if (isStarting && isReady(this.#stored)) return;
+    if (isStarting && isNodeReady({ status: this.#stored })) return;
     const status = computeNodeStatus(input, this.#stored, formatTime(nowMs));
     const due = nowMs - this.#writtenAtMs >= reportEveryMs;
     const extra = [
@@ -171,10 +171,6 @@ function changedEntries(
   wanted: Readonly<Record<string, string>>,
 ): Record<string, string> {
   return Object.fromEntries(Object.entries(wanted).filter(([key, value]) => stored[key] !== value));
-}
-
-function isReady(status: NodeStatus | undefined): boolean {
-  return status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false;
 }
 
 /**

@@ -101,8 +101,9 @@ export class Prober {
     const liveness = running.states.get('liveness');
     const readiness = running.states.get('readiness');
     const started = startup === undefined || (startup.decided && startup.healthy);
-    const failed =
-      startup?.decided && !startup.healthy ? 'startup' : liveness?.healthy === false ? 'liveness' : undefined;
+    let failed: ProbeResults['failed'];
+    if (startup?.decided && !startup.healthy) failed = 'startup';
+    else if (liveness?.healthy === false) failed = 'liveness';
     return { started, ready: readiness?.healthy, failed };
   }
 

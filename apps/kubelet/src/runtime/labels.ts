@@ -55,6 +55,11 @@ export function podLabels(
 /** Reads the labels that podLabels() has written. Returns undefined if they are not those of a pod. */
 export function podIdentityOf(labels: Readonly<Record<string, string>>): PodIdentity | undefined {
   const uid = labels[containerLabels.podUid];
-  const [name = '', namespace = ''] = [labels[containerLabels.podName], labels[containerLabels.podNamespace]];
-  return uid === undefined ? uid : { uid, name, namespace, graceSeconds: Number(labels[containerLabels.grace] ?? 30) };
+  if (uid === undefined) return undefined;
+  return {
+    uid,
+    name: labels[containerLabels.podName] ?? '',
+    namespace: labels[containerLabels.podNamespace] ?? '',
+    graceSeconds: Number(labels[containerLabels.grace] ?? 30),
+  };
 }

@@ -9,13 +9,14 @@ export function parseLogOptions(query: URLSearchParams, nowMs: number): LogOptio
   };
   const seconds = number('sinceSeconds');
   const time = query.get('sinceTime');
+  const sinceTimeMs = time === null ? undefined : Date.parse(time);
   const stream = query.get('stream');
   return {
     follow: isSet('follow'),
     timestamps: isSet('timestamps'),
     tailLines: number('tailLines'),
     limitBytes: number('limitBytes'),
-    sinceMs: seconds !== undefined ? nowMs - seconds * 1000 : time === null ? undefined : Date.parse(time),
+    sinceMs: seconds === undefined ? sinceTimeMs : nowMs - seconds * 1000,
     stream: stream === 'Stdout' || stream === 'Stderr' ? stream : 'All',
   };
 }

@@ -60,8 +60,8 @@ export function servePortForward(
 
 /** Responds with an error instead of upgrading the connection. */
 export function refuseUpgrade(socket: Duplex, error: unknown): void {
-  const { code, headers = {} } =
-    error instanceof HttpError ? (error as HttpError & { headers?: object }) : { code: 500 };
+  const refusal: { code: number; headers?: object } = error instanceof HttpError ? error : { code: 500 };
+  const { code, headers = {} } = refusal;
   const body = (error as Error).message;
   const lines = [
     `HTTP/1.1 ${code} Refused`,

@@ -55,10 +55,7 @@ export function createChannelSession(
   const sizes = socket.reader(channelNumbers.resize);
   const error = socket.writer(channelNumbers.error);
   // As in upstream, an empty message tells the client that the session is open.
-  socket.send(
-    options.output ? channelNumbers.stdout : options.error ? channelNumbers.stderr : channelNumbers.error,
-    Buffer.alloc(0),
-  );
+  socket.send(firstOutputChannel(options), Buffer.alloc(0));
   return {
     stdin: options.input ? ignoreErrors(socket.reader(channelNumbers.stdin)) : undefined,
     stdout: options.output ? socket.writer(channelNumbers.stdout) : undefined,
@@ -150,11 +147,8 @@ function readSizes(from: Readable, listener: (size: TerminalSize) => void): void
  * error message, or nothing after a success.
  */
 async function sendOutcome(error: Writable, outcome: SessionStatus, asStatus: boolean): Promise<void> {
-  const message = asStatus
-    ? JSON.stringify(outcome)
-    : outcome.status === 'Success'
-      ? ''
-      : (outcome.message ?? 'failed');
+  const text = outcome.status === 'Success' ? '' : (outcome.message ?? 'failed');
+  const message = asStatus ? JSON.stringify(outcome) : text;
   if (message !== '' && !error.destroyed) error.write(message);
   await endStream(error);
 }
@@ -170,4 +164,10 @@ function endStream(stream: Writable): Promise<void> {
 /** Ignores errors of a stream, because `disconnected` already reports that the client is gone. */
 function ignoreErrors<T extends Readable>(stream: T): T {
   return stream.on('error', () => undefined);
+}
+
+function firstOutputChannel(requested: { readonly output: boolean; readonly error: boolean }): number {
+  if (requested.output) return channelNumbers.stdout;
+  if (requested.error) return channelNumbers.stderr;
+  return channelNumbers.error;
 }

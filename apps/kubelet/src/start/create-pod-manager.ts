@@ -64,14 +64,7 @@ export async function createPodManager(
   const podLogs = new PodLogLinks(options.podLogsDir, log);
   podLogs.removeBroken();
   const containerCache: ContainerCache = new ContainerCache(runtime, addresses, (uid) => manager.wake(uid), podLogs);
-  const pulled = await PulledImages.open(imageService, join(options.rootDir, 'pulled-images.json'), log, now());
-  const pulledIds = pulled.all.map(({ id }) => id);
-  const pullRecords = await PullRecords.open(
-    imageService,
-    join(options.rootDir, 'image-pull-records.json'),
-    log,
-    pulledIds,
-  );
+  const { images, pulled } = await openImages({ flags: options, log }, local, now);
   const probeMetrics = new ProbeMetrics();
   const csi = await CsiPlugin.open({
     client,
@@ -90,7 +83,7 @@ export async function createPodManager(
     imageService,
     containerCache,
     cgroups: await openCgroupTree({ flags: options, log }, local, recorder, () => manager.activePods),
-    images: new ImageManager(imageService, now, (image, pull) => pulled.record(image, now(), pull), pullRecords),
+    images,
     credentialProviders: await openCredentialProviders(options),
     maxRestartDelayMs: options.maxContainerRestartPeriod,
     volumes: new VolumeManager(options.rootDir, (...result) => metrics.volumeMounted(...result), [csi], log),
@@ -123,6 +116,24 @@ export async function createPodManager(
   observer.devices = parts.devices;
   const mirrors: MirrorPods = new MirrorPods(parts, manager);
   return { manager, mirrors, parts, pulled, csi };
+}
+
+/** Creates the image manager, with the records of earlier pulls. */
+async function openImages(
+  { flags: options, log }: Pick<KubeletContext, 'flags' | 'log'>,
+  { imageService }: LocalNode,
+  now: () => number,
+): Promise<{ images: ImageManager; pulled: PulledImages }> {
+  const pulled = await PulledImages.open(imageService, join(options.rootDir, 'pulled-images.json'), log, now());
+  const pulledIds = pulled.all.map(({ id }) => id);
+  const pullRecords = await PullRecords.open(
+    imageService,
+    join(options.rootDir, 'image-pull-records.json'),
+    log,
+    pulledIds,
+  );
+  const images = new ImageManager(imageService, now, (image, pull) => pulled.record(image, now(), pull), pullRecords);
+  return { images, pulled };
 }
 
 /**

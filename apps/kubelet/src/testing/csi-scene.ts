@@ -65,7 +65,9 @@ export class CsiScene {
   }
 
   private constructor(admin: RestClient, rootDir: string, connect: () => Promise<RestClient>) {
-    [this.admin, this.rootDir, this.#connect] = [admin, rootDir, connect];
+    this.admin = admin;
+    this.rootDir = rootDir;
+    this.#connect = connect;
   }
 
   get callNames(): string[] {
@@ -76,7 +78,8 @@ export class CsiScene {
     this.#stop.abort();
     this.#stop = new AbortController();
     const { signal } = this.#stop;
-    const client = (this.#client = await this.#connect());
+    const client = await this.#connect();
+    this.#client = client;
     signal.addEventListener('abort', () => client.close());
     const recorder = new EventRecorder(client, 'kubelet', { onError: () => undefined });
     const paths = { rootDir: this.rootDir, publicRootDir: '/var/lib/kubelet' };

@@ -17,8 +17,11 @@ export const emptyDirPlugin: VolumePlugin<NonNullable<Volume['emptyDir']>> = {
     const isMounted = medium === 'Memory' && (await mountTmpfs(dir, quantityValue(sizeLimit ?? '0')));
     if (!isNew && !isMounted) return dir;
     if (group !== undefined) await chown(dir, 0, group);
+    let mode = 0o777;
+    if (group !== undefined) mode |= setGid;
     // As in upstream, a volume in memory keeps the sticky bit of a new tmpfs.
-    await chmod(dir, 0o777 | (group === undefined ? 0 : setGid) | (medium === 'Memory' ? sticky : 0));
+    if (medium === 'Memory') mode |= sticky;
+    await chmod(dir, mode);
     return dir;
   },
 };

@@ -24,7 +24,7 @@ export async function keepVolumesExpanded(
   pods: () => readonly Pod[],
   signal: AbortSignal,
 ): Promise<void> {
-  for (; !signal.aborted; await pause(checkEveryMs, signal)) {
+  while (!signal.aborted) {
     for (const pod of pods()) {
       for (const [name, { plugin, claimed, path }] of parts.volumes.readyVolumes(pod.metadata.uid)) {
         if (claimed === undefined || plugin.expand === undefined) continue;
@@ -34,6 +34,7 @@ export async function keepVolumesExpanded(
         );
       }
     }
+    await pause(checkEveryMs, signal);
   }
 }
 
@@ -50,25 +51,23 @@ async function expandIfGrown(
   const isDue = (size = '0'): boolean =>
     waitsForNode(claim) || compareQuantities(size, claim.status?.capacity?.['storage'] ?? size) > 0;
   if (!isDue(claim.spec.resources?.requests?.['storage'])) return;
-  const size = (await parts.client.resource(persistentVolumes).get(metadata.name)).spec.capacity?.['storage'] ?? '0';
+  const volume = await parts.client.resource(persistentVolumes).get(metadata.name);
+  const size = volume.spec.capacity?.['storage'] ?? '0';
   if (!isDue(size)) return;
-  const report = async (status: object, ...event: ['Normal' | 'Warning', string, string]): Promise<void> => {
+  const patchStatus = async (status: object): Promise<void> => {
     const patch = { metadata: { resourceVersion: claim.metadata.resourceVersion }, status };
     await claims.patch(name, patch, { namespace, type: 'merge', subresource: 'status' });
-    recordPodEvent(parts, pod, ...event);
   };
   try {
     await expand();
   } catch (error) {
     const reason = (error as Error).message;
     const message = `MountVolume.NodeExpandVolume failed for volume "${metadata.name}" : ${reason}`;
-    return report(
-      failedPatch(claim.status, reason, false, formatTime(Date.now())),
-      'Warning',
-      'FileSystemResizeFailed',
-      message,
-    );
+    await patchStatus(failedPatch(claim.status, reason, false, formatTime(Date.now())));
+    recordPodEvent(parts, pod, 'Warning', 'FileSystemResizeFailed', message);
+    return;
   }
   const message = `MountVolume.NodeExpandVolume succeeded for volume "${metadata.name}" ${parts.nodeName}`;
-  await report(finishedPatch(claim.status, size), 'Normal', 'FileSystemResizeSuccessful', message);
+  await patchStatus(finishedPatch(claim.status, size));
+  recordPodEvent(parts, pod, 'Normal', 'FileSystemResizeSuccessful', message);
 }

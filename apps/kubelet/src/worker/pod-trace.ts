@@ -1,4 +1,4 @@
-import type { Pod } from '@wherry/api';
+import { isPodReady, type Pod } from '@wherry/api';
 import { tracing, type TraceHeaders } from '@wherry/basics';
 
 /**
@@ -28,7 +28,7 @@ export class PodTrace {
     };
     const cause = this.#cause;
     await tracing.tracer.react({ name: 'syncPod', causes: [cause], attributes, isOptional: true }, work);
-    const isReady = worker.reported?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
+    const isReady = isPodReady({ status: worker.reported });
     if (isReady && !isDeleted(worker.pod) && cause === this.#cause) this.#cause = undefined;
   }
 }

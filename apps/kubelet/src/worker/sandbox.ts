@@ -162,12 +162,15 @@ function reportFailure(worker: PodHandle, pod: Pod, error: unknown): void {
   const longestMs = error instanceof NetworkNotReadyError ? 2 * retryMs : 60_000;
   const delayMs = before === undefined ? retryMs : Math.min((before.untilMs - before.sinceMs) * 2, longestMs);
   worker.history.sandboxHold = { reason: 'FailedCreatePodSandBox', message, sinceMs: now, untilMs: now + delayMs };
-  const [reason, text] =
-    error instanceof DynamicResourcesError
-      ? ['FailedPrepareDynamicResources', 'Failed to prepare dynamic resources']
-      : error instanceof NetworkNotReadyError
-        ? ['NetworkNotReady', 'network is not ready']
-        : ['FailedCreatePodSandBox', 'Failed to create pod sandbox'];
+  const { reason, text } = failureEvent(error);
   recordPodEvent(worker.parts, pod, 'Warning', reason, `${text}: ${message}`);
   worker.wake();
+}
+
+function failureEvent(error: unknown): { reason: string; text: string } {
+  if (error instanceof DynamicResourcesError) {
+    return { reason: 'FailedPrepareDynamicResources', text: 'Failed to prepare dynamic resources' };
+  }
+  if (error instanceof NetworkNotReadyError) return { reason: 'NetworkNotReady', text: 'network is not ready' };
+  return { reason: 'FailedCreatePodSandBox', text: 'Failed to create pod sandbox' };
 }

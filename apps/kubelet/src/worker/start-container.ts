@@ -166,11 +166,7 @@ async function createAndStart(
   const profile = localSeccompProfile(pod, container);
   const dirs = volumes.dirs(pod);
   const messageFile = dirs.messageFile(container.name, action.attempt);
-  await mkdir(dirname(messageFile), { recursive: true });
-  await writeFile(messageFile, '');
-  // Every user in the container can write to the file. chmod is needed, because the umask changes a mode that is passed
-  // to writeFile.
-  await chmod(messageFile, 0o666);
+  await createMessageFile(messageFile);
   const mounts = [
     ...(await volumes.mounts(pod, container, paths, env, images)),
     { source: messageFile, target: container.terminationMessagePath ?? '/dev/termination-log', ...ownFile },
@@ -213,6 +209,15 @@ async function createAndStart(
   if (worker.history.hasCgroupSettings !== true) await setPodCgroup(worker, pod, sandbox.cgroupParent);
   await startCreated(worker, pod, container, sandboxId, id);
   runPostStart(worker, pod, container, id, context.podIps[0] ?? '');
+}
+
+/** Creates the empty file into which a container can write its termination message. */
+async function createMessageFile(messageFile: string): Promise<void> {
+  await mkdir(dirname(messageFile), { recursive: true });
+  await writeFile(messageFile, '');
+  // Every user in the container can write to the file. chmod is needed, because the umask changes a mode that is passed
+  // to writeFile.
+  await chmod(messageFile, 0o666);
 }
 
 async function startCreated(
@@ -318,16 +323,17 @@ function delayRetry(worker: PodHandle, pod: Pod, container: Container, error: un
     history.holds[container.name] = { reason: 'ContainerCreating', message: '', sinceMs: now, untilMs };
     return;
   }
-  const reason =
-    error instanceof ContainerStartError
-      ? error.reason
-      : [EnvError, TooLargeError, VolumeError, MountError, DeviceError].some((type) => error instanceof type)
-        ? 'CreateContainerConfigError'
-        : 'CreateContainerError';
+  const reason = failureReason(error);
   const message = (error as Error).message;
   recordContainerEvent(parts, pod, container.name, 'Warning', 'Failed', `Error: ${message}`);
   const names = { pod: pod.metadata.name, container: container.name };
   parts.log.warn({ ...names, reason, err: error }, 'container not started');
   const untilMs = now + (reason === startFailed ? startErrorShownMs : retryMs);
   history.holds[container.name] = { reason, message, sinceMs: now, untilMs };
+}
+
+function failureReason(error: unknown): string {
+  if (error instanceof ContainerStartError) return error.reason;
+  const configErrors = [EnvError, TooLargeError, VolumeError, MountError, DeviceError];
+  return configErrors.some((type) => error instanceof type) ? 'CreateContainerConfigError' : 'CreateContainerError';
 }

@@ -1,4 +1,5 @@
 import { badRequest, methodNotAllowed, notFound, noSuchPath, statusError, type ObjectMeta } from '@wherry/apimachinery';
+import { ascending } from '@wherry/basics/compare';
 import { discoveryDocuments } from './discovery.ts';
 import { selectResponseForm } from './media-type.ts';
 import {
@@ -106,7 +107,7 @@ export class MetricsApi {
 function byName({ metadata: a }: MetricsObject, { metadata: b }: MetricsObject): number {
   const left = `${a.namespace ?? ''}/${a.name}`;
   const right = `${b.namespace ?? ''}/${b.name}`;
-  return left < right ? -1 : left > right ? 1 : 0;
+  return ascending(left, right);
 }
 
 function includeObject(query: URLSearchParams): IncludeObject {

@@ -44,7 +44,8 @@ export function accessAttributes(method: string, url: URL): AccessAttributes {
   const request = parseResourcePath(url.pathname);
   if (request === undefined) return { nonResourceAttributes: { verb: method.toLowerCase(), path: url.pathname } };
   const { resource, namespace, name } = request;
-  const readVerb = name !== '' ? 'get' : isWatch(url.searchParams) ? 'watch' : 'list';
+  const collectionVerb = isWatch(url.searchParams) ? 'watch' : 'list';
+  const readVerb = name === '' ? collectionVerb : 'get';
   const writeVerb = method === 'DELETE' && name === '' ? 'deletecollection' : writeVerbs[method];
   const verb = writeVerb ?? readVerb;
   return { resourceAttributes: { verb, group: metricsGroup, version: metricsVersion, resource, namespace, name } };

@@ -27,8 +27,7 @@ export function withSample(histogram: Histogram, amount: number, weight: number,
   // The reference is the newest time, so that weights only shrink and cannot overflow.
   const referenceMs = Math.max(histogram.referenceMs, atMs);
   const decay = (sinceMs: number): number => 2 ** ((sinceMs - referenceMs) / halfLifeMs);
-  const position = Math.log((Math.max(0, amount) * (growth - 1)) / firstBucketSize[resource] + 1) / Math.log(growth);
-  const bucket = clamp(Math.floor(position), 0, bucketCount - 1);
+  const bucket = bucketOf(resource, amount);
   const kept = decay(histogram.referenceMs);
   const added = weight * decay(atMs);
   const weights = histogram.weights.map((old, index) => old * kept + (index === bucket ? added : 0));
@@ -39,8 +38,21 @@ export function withSample(histogram: Histogram, amount: number, weight: number,
 export function percentile({ resource, weights }: Histogram, fraction: number): number | undefined {
   const total = sum(weights);
   if (total === 0) return undefined;
-  let below = 0;
-  const bucket = weights.findIndex((weight) => (below += weight) >= fraction * total);
-  const next = Math.min(bucket + 1, bucketCount - 1);
-  return Math.floor((firstBucketSize[resource] * (growth ** next - 1)) / (growth - 1));
+  let cumulative = 0;
+  for (const [bucket, weight] of weights.entries()) {
+    cumulative += weight;
+    if (cumulative >= fraction * total) return bucketStart(resource, Math.min(bucket + 1, bucketCount - 1));
+  }
+  return 0;
+}
+
+/** The sizes of the buckets are a geometric series, so a bucket starts at the sum of the terms before it. */
+function bucketStart(resource: ResourceName, bucket: number): number {
+  return Math.floor((firstBucketSize[resource] * (growth ** bucket - 1)) / (growth - 1));
+}
+
+/** The inverse of `bucketStart`. The last bucket also takes all larger amounts. */
+function bucketOf(resource: ResourceName, amount: number): number {
+  const position = Math.log((Math.max(0, amount) * (growth - 1)) / firstBucketSize[resource] + 1) / Math.log(growth);
+  return clamp(Math.floor(position), 0, bucketCount - 1);
 }

@@ -107,7 +107,10 @@ function observeContainer(
     const known = old.instances.get(uid);
     const before = known ?? { lastSampleMs: 0, lastKillMs: old.restoredAtMs, requestBytes, day: undefined };
     let { day, lastSampleMs: sampleMs, lastKillMs } = before;
-    if (day !== undefined && day.endMs <= nowMs) [memory, day] = [withPeak(memory, day), undefined];
+    if (day !== undefined && day.endMs <= nowMs) {
+      memory = withPeak(memory, day);
+      day = undefined;
+    }
     const today = (): MemoryDay => day ?? { endMs: nowMs + dayMs, usedBytes: 0, neededBytes: 0 };
 
     const measured = isPodActive(pod) ? metrics.get(pod.metadata.name) : undefined;
@@ -117,7 +120,8 @@ function observeContainer(
       // The sample gets the time of this program, so that a node with a wrong clock cannot outweigh the history.
       cpu = withSample(cpu, amountOf(usage, 'cpu') ?? 0, cpuSampleWeight, nowMs);
       day = { ...today(), usedBytes: Math.max(today().usedBytes, amountOf(usage, 'memory') ?? 0) };
-      [sampleMs, lastSampleMs] = [measuredMs, nowMs];
+      sampleMs = measuredMs;
+      lastSampleMs = nowMs;
       firstSampleMs ??= nowMs;
       sampleCount++;
     }

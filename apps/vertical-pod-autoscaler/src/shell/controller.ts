@@ -158,7 +158,8 @@ class Controller {
     // Another policy may give a valid resize.
     const uids = new Set(old.metadata.generation === generation ? pods.map(({ metadata }) => metadata.uid) : []);
     const refused = uids.intersection(memory.refused);
-    [memory.autoscaler, memory.refused] = [autoscaler, refused];
+    memory.autoscaler = autoscaler;
+    memory.refused = refused;
     const plan = reconcile(
       { ...round, checked, pods, history: store.history, refused: refused.union(memory.tooLarge), settings },
       nowMs,
@@ -179,7 +180,8 @@ class Controller {
     // The interval gives the cache time to show the evictions of the last round.
     if (!round.isDue) return;
     const { invalid, tooLarge } = await updatePods(autoscaler, plan.updates, { client, events: this.#events, signal });
-    [memory.refused, memory.tooLarge] = [refused.union(invalid), tooLarge];
+    memory.refused = refused.union(invalid);
+    memory.tooLarge = tooLarge;
   }
 
   #warn(autoscaler: Autoscaler, memory: Memory, warnings: readonly Problem[]): void {

@@ -1,6 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 
-// biome-ignore format: one line for the set of buckets
 const buckets = [1e-8, 1e-7, 1e-6, 1e-5, 1e-4, 1e-3, 0.01, 0.1, 1, 10];
 
 /** Receives the events of one work queue. Pass it to WorkQueue of @wherry/client as `observer`. */
@@ -16,6 +15,37 @@ export interface QueueMetrics {
  */
 export function queueMetrics(registry: Registry): (name: string) => QueueMetrics {
   const queues = new Map<string, QueueTimes>();
+  const { adds, retries, waited, worked } = registerMetrics(registry, queues);
+  return (name) => {
+    const times: QueueTimes = { added: new Map(), started: new Map() };
+    // A controller that becomes the leader again has a new queue.
+    queues.set(name, times);
+    const add = adds.labels({ name });
+    const retry = retries.labels({ name });
+    // As in client-go, all series exist from the start, so that rates include the first event.
+    add.inc(0);
+    retry.inc(0);
+    waited.zero({ name });
+    worked.zero({ name });
+    const wait = waited.labels({ name });
+    const work = worked.labels({ name });
+    return {
+      added(key) {
+        add.inc();
+        times.added.set(key, performance.now());
+      },
+      started(key) {
+        observeSince(wait, times.added, key);
+        times.started.set(key, performance.now());
+      },
+      finished: (key) => observeSince(work, times.started, key),
+      retried: () => retry.inc(),
+    };
+  };
+}
+
+/** Returns the metrics that the queues must update. The gauges read `queues` when they are scraped. */
+function registerMetrics(registry: Registry, queues: ReadonlyMap<string, QueueTimes>) {
   const common = { labelNames: ['name'] as const, registers: [registry] };
   const gauge = (name: string, help: string, read: (times: QueueTimes) => number): void => {
     new Gauge({
@@ -58,32 +88,7 @@ export function queueMetrics(registry: Registry): (name: string) => QueueMetrics
     'How many seconds the longest running processor for workqueue has been running.',
     ({ started }) => Math.max(0, ...started.values().map(secondsSince)),
   );
-  return (name) => {
-    const times: QueueTimes = { added: new Map(), started: new Map() };
-    // A controller that becomes the leader again has a new queue.
-    queues.set(name, times);
-    const add = adds.labels({ name });
-    const retry = retries.labels({ name });
-    // As in client-go, all series exist from the start, so that rates include the first event.
-    add.inc(0);
-    retry.inc(0);
-    waited.zero({ name });
-    worked.zero({ name });
-    const wait = waited.labels({ name });
-    const work = worked.labels({ name });
-    return {
-      added(key) {
-        add.inc();
-        times.added.set(key, performance.now());
-      },
-      started(key) {
-        observeSince(wait, times.added, key);
-        times.started.set(key, performance.now());
-      },
-      finished: (key) => observeSince(work, times.started, key),
-      retried: () => retry.inc(),
-    };
-  };
+  return { adds, retries, waited, worked };
 }
 
 /** The times at which keys were added to a queue, and at which their processing began. */

@@ -60,10 +60,15 @@ function compareTypes(
     const field = published?.fields[key];
     if (field === undefined) return [`${path}: no such field`];
     if (field.id !== id) return [`${path}: the number is ${field.id}, not ${id}`];
-    const publishedRule = field.map ? 'map' : field.repeated ? 'repeated' : undefined;
+    const publishedRule = ruleOf(field);
     if (publishedRule !== rule) return [`${path}: the rule is ${publishedRule}, not ${rule}`];
     return compareTypes(path, type, field.type, field.resolvedType);
   });
+}
+
+function ruleOf(field: protobuf.Field): 'map' | 'repeated' | undefined {
+  if (field.map) return 'map';
+  return field.repeated ? 'repeated' : undefined;
 }
 
 /** Finds the descriptors of a package, without their first field. Older generators of Go code compress them. */

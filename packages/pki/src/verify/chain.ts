@@ -26,24 +26,41 @@ export function chainProblem(
   if (presented.some(({ rsaBits }) => rsaBits > maxRsaBits))
     return `server sent certificate containing RSA key larger than ${maxRsaBits} bits`;
   const own = certificateProblem(server, now) ?? hostProblem(server, host);
-  if (own !== undefined || bundle.some(({ native }) => native.raw.equals(server.native.raw))) return own;
+  if (own !== undefined) return own;
+  if (bundle.some(({ native }) => native.raw.equals(server.native.raw))) return undefined;
+  return searchChain(server, intermediates, bundle, now);
+}
+
+/** Tries the possible issuers depth first. If no chain reaches the bundle, returns the first problem that it has met. */
+function searchChain(
+  server: ParsedCertificate,
+  intermediates: Certificates,
+  bundle: Certificates,
+  now: Date,
+): string | undefined {
   const authorities = [...bundle, ...intermediates.filter(({ basicConstraints }) => basicConstraints?.cA)];
   let checks = 0;
   let firstProblem: string | undefined;
-  const reachesBundle = (chain: Certificates): boolean =>
-    authorities.some((parent, index) => {
-      const child = chain.at(-1)!;
-      if (parent.subject !== child.issuer || ++checks > maxSignatureChecks) return false;
-      if (chain.some((one) => isSameEntity(one, parent)) || !child.native.verify(parent.native.publicKey)) return false;
+  const reachesBundle = (child: ParsedCertificate, below: Certificates): boolean => {
+    const chain = [...below, child];
+    for (const [index, parent] of authorities.entries()) {
+      if (parent.subject !== child.issuer) continue;
+      checks++;
+      if (checks > maxSignatureChecks) return false;
+      const isCycle = chain.some((one) => isSameEntity(one, parent));
+      if (isCycle || !child.native.verify(parent.native.publicKey)) continue;
       const isInBundle = index < bundle.length;
-      const problem =
-        authorityProblem(parent, chain) ??
-        certificateProblem(parent, now) ??
-        (isInBundle && !hasValidPolicies(chain) ? 'no valid chains built: invalid policies' : undefined);
-      firstProblem ??= problem;
-      return problem === undefined && (isInBundle || reachesBundle([...chain, parent]));
-    });
-  return reachesBundle([server]) ? undefined : (firstProblem ?? unknownAuthority);
+      let problem = authorityProblem(parent, child, chain) ?? certificateProblem(parent, now);
+      if (problem === undefined && isInBundle && !hasValidPolicies(chain)) {
+        problem = 'no valid chains built: invalid policies';
+      }
+      if (problem !== undefined) firstProblem ??= problem;
+      else if (isInBundle || reachesBundle(parent, chain)) return true;
+    }
+    return false;
+  };
+  if (reachesBundle(server, [])) return undefined;
+  return firstProblem ?? unknownAuthority;
 }
 
 /** As in Go, the extended usages of authorities count too, and the plain key usage of the server does not. */
@@ -58,9 +75,14 @@ function certificateProblem(certificate: ParsedCertificate, now: Date): string |
   return keyProblem(native.publicKey);
 }
 
-function authorityProblem(authority: ParsedCertificate, below: Certificates): string | undefined {
+/** @param below the chain from the certificate of the server up to `child`, which the authority has signed */
+function authorityProblem(
+  authority: ParsedCertificate,
+  child: ParsedCertificate,
+  below: Certificates,
+): string | undefined {
   if (!authority.canSign) return `${unknownAuthority} (parent certificate cannot sign this kind of certificate)`;
-  if (!below.at(-1)!.hasStrongSignature) return `${unknownAuthority} (cannot verify signature: insecure algorithm)`;
+  if (!child.hasStrongSignature) return `${unknownAuthority} (cannot verify signature: insecure algorithm)`;
   if (below.length - 1 > (authority.basicConstraints?.pathLenConstraint ?? Infinity))
     return 'too many intermediates for path length constraint';
   if (authority.nameConstraints === undefined) return undefined;

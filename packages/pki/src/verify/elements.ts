@@ -27,6 +27,10 @@ export function contentOf(element: Element | undefined, part: string, tag: numbe
   return element.content;
 }
 
+/**
+ * Reads a tag, a length and the content. A length below 0x80 is one byte. Otherwise, its first byte is 0x80 plus the
+ * number of bytes that follow. DER allows only the shortest form.
+ */
 export function firstElement(bytes: Buffer, part: string): Element & { end: number } {
   const [tag = 0, first = 0] = bytes;
   const lengthBytes = first < 0x80 ? 0 : first - 0x80;

@@ -49,11 +49,9 @@ export function constraintProblem(constraints: NameConstraints, names: readonly 
     const permitted = constraints.permitted.get(type);
     if (permitted !== undefined && findContaining(permitted, key) === undefined)
       return `${type} ${JSON.stringify(value)} is not permitted by any constraint`;
-    const excluded =
-      findContaining(constraints.excluded.get(type) ?? [], key) ??
-      (key.startsWith(' .*', key.lastIndexOf(' .'))
-        ? constraints.excludedByParent.get(parentOf(type, key))
-        : undefined);
+    let excluded = findContaining(constraints.excluded.get(type) ?? [], key);
+    const isWildcard = key.startsWith(' .*', key.lastIndexOf(' .'));
+    if (isWildcard) excluded ??= constraints.excludedByParent.get(parentOf(type, key));
     if (excluded !== undefined)
       return `${type} ${JSON.stringify(value)} is excluded by constraint ${JSON.stringify(excluded.value)}`;
   }
@@ -95,10 +93,12 @@ function parseRange(bytes: Buffer): Constraint {
 /** Leaves out the constraints that others contain. So only the last one before a key can contain that key. */
 function byType(constraints: readonly (Constraint | undefined)[]): ByType {
   const lists = new Map<Name['type'], Constraint[]>();
-  for (const one of constraints.filter((each) => each !== undefined).sort((a, b) => (a.key < b.key ? -1 : 1))) {
-    const list = lists.get(one.type);
-    if (list === undefined) lists.set(one.type, [one]);
-    else if (!one.key.startsWith(list.at(-1)!.key)) list.push(one);
+  const known = constraints.filter((one) => one !== undefined);
+  for (const one of known.sort((a, b) => (a.key < b.key ? -1 : 1))) {
+    const list = lists.get(one.type) ?? [];
+    const previous = list.at(-1);
+    if (previous === undefined || !one.key.startsWith(previous.key)) list.push(one);
+    lists.set(one.type, list);
   }
   return lists;
 }

@@ -41,10 +41,12 @@ export function hostProblem(
   host: string,
 ): string | undefined {
   const isAddress = parseIp(host) !== undefined;
-  const valid = names.filter(({ type }) => type === (isAddress ? 'IP address' : 'DNS name')).map(({ value }) => value);
+  const wantedType = isAddress ? 'IP address' : 'DNS name';
+  const valid = names.filter(({ type }) => type === wantedType).map(({ value }) => value);
   const name = host.toLowerCase().replace(/\.$/, '');
   const patterns = [name, name.replace(/^[^.]*\./, '*.')];
-  if (isAddress ? native.checkIP(host) : valid.some((one) => patterns.includes(one.toLowerCase()))) return undefined;
+  const matches = isAddress ? native.checkIP(host) : valid.some((one) => patterns.includes(one.toLowerCase()));
+  if (matches) return undefined;
   if (valid.length > 0) return `certificate is valid for ${valid.slice(0, 100).join(', ')}, not ${host}`;
   if (isAddress) return `cannot validate certificate for ${host} because it doesn't contain any IP SANs`;
   return native.checkHost(host)

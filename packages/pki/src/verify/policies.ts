@@ -10,14 +10,17 @@ const anyPolicy = '551d2000';
  */
 export function hasValidPolicies(chain: readonly ParsedCertificate[]): boolean {
   let valid = new Set([anyPolicy]);
+  // For each rule, the number of certificates until it applies.
   const left = { explicit: Infinity, noMapping: Infinity, noAny: Infinity };
   for (const certificate of chain.toReversed()) {
     const { policies, policyMappings, policyLimits } = certificate;
     const isServer = certificate === chain[0];
+    // A self-issued authority does not count towards these numbers.
     const counts = isServer || certificate.subject !== certificate.issuer;
     const inherits = policies.includes(anyPolicy) && (left.noAny > 0 || !counts);
     const isValid = (policy: string): boolean => valid.has(policy) || valid.has(anyPolicy);
-    valid = new Set([...policies.filter((one) => one !== anyPolicy && isValid(one)), ...(inherits ? valid : [])]);
+    const named = policies.filter((one) => one !== anyPolicy && isValid(one));
+    valid = new Set(inherits ? [...named, ...valid] : named);
     if (!isServer) {
       if (policyMappings.some((mapping) => Object.values(mapping).includes(anyPolicy))) return false;
       const mapped = policyMappings.filter(({ issuerDomainPolicy }) => isValid(issuerDomainPolicy));

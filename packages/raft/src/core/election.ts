@@ -84,8 +84,8 @@ function countVotes(member: Member): boolean {
 }
 
 export function handleVoteReply(member: Member, message: Message & { type: 'preVoteReply' | 'voteReply' }): void {
-  const asked = member.role === 'preCandidate' ? 'preVoteReply' : member.role === 'candidate' ? 'voteReply' : undefined;
-  if (message.type !== asked) return;
+  const askingRole = message.type === 'preVoteReply' ? 'preCandidate' : 'candidate';
+  if (member.role !== askingRole) return;
   // The reply to a pre-vote has the requested term if it was granted. Any other term belongs to an earlier campaign.
   if (message.type === 'preVoteReply' && message.granted && message.term !== member.term + 1) return;
   if (!member.votes.has(message.from)) member.votes.set(message.from, message.granted);

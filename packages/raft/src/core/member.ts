@@ -145,7 +145,8 @@ export class Member {
     for (let i = 0; i < voters.length; i++) {
       const id = voters[i] as NodeId;
       const progress = leadership.progress.get(id);
-      this.#voterValues[i] = id === this.id ? own : progress === undefined ? 0 : of(progress);
+      if (id === this.id) this.#voterValues[i] = own;
+      else this.#voterValues[i] = progress === undefined ? 0 : of(progress);
     }
     return highestMajorityValue(this.#voterValues);
   }

@@ -213,7 +213,8 @@ function applyRange(
 ): { kvs: KeyRef[]; count: number; more: boolean } {
   const { limit = 0, countOnly } = request;
   const revision = request.revision !== undefined && request.revision > 0 ? request.revision : current;
-  const most = countOnly === true ? 0 : limit > 0 ? limit : Number.POSITIVE_INFINITY;
+  const pageSize = limit > 0 ? limit : Number.POSITIVE_INFINITY;
+  const most = countOnly === true ? 0 : pageSize;
   const kvs: KeyRef[] = [];
   let count = 0;
   visitLiveKeys(state, request, revision, (key, version) => {

@@ -220,13 +220,12 @@ function writeOperation(writer: ByteWriter, operation: EtcdOperation): void {
       return writeRange(writer, operation);
     case 'range': {
       const { revision = 0, limit = 0, countOnly } = operation;
-      const read = (revision === 0 ? 0 : operationFlags.revision) | (limit === 0 ? 0 : operationFlags.limit);
-      writer.byte(
-        type |
-          (isRanged(operation) ? operationFlags.rangeEnd : 0) |
-          read |
-          (countOnly === true ? operationFlags.countOnly : 0),
-      );
+      let flags = 0;
+      if (isRanged(operation)) flags |= operationFlags.rangeEnd;
+      if (revision !== 0) flags |= operationFlags.revision;
+      if (limit !== 0) flags |= operationFlags.limit;
+      if (countOnly === true) flags |= operationFlags.countOnly;
+      writer.byte(type | flags);
       writeRange(writer, operation);
       if (revision !== 0) writer.number(revision);
       if (limit !== 0) writer.number(limit);

@@ -105,8 +105,9 @@ export function readSummary(bytes: Uint8Array): DiskSummary {
         'use a newer version of Wherry, or restore a backup from this version',
     );
   }
+  if (content.format !== 1) return content;
   // Format 1 had no raft log. Its number of commands serves as the applied index of the new log.
-  return content.format === 1 ? { ...emptySummary(), ...content, term: content.index > 0 ? 1 : 0 } : content;
+  return { ...emptySummary(), ...content, term: content.index > 0 ? 1 : 0 };
 }
 
 /** Returns the checksum at the start of a JSON record. */

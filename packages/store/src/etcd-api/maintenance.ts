@@ -109,7 +109,9 @@ async function sendSnapshot(
 
 /** Converts the alarm type of a request. Returns undefined for a request that concerns all types. */
 function toAlarmType(alarm: number): Alarm['type'] | undefined {
-  return alarm === AlarmType.noSpace ? 'noSpace' : alarm === AlarmType.corrupt ? 'corrupt' : undefined;
+  if (alarm === AlarmType.noSpace) return 'noSpace';
+  if (alarm === AlarmType.corrupt) return 'corrupt';
+  return undefined;
 }
 
 type AlarmQuery = { member: number; type: Alarm['type'] | undefined };

@@ -1,3 +1,4 @@
+import { ascending } from '@wherry/basics/compare';
 import {
   type DecodedMessage,
   type MessageInput,
@@ -19,7 +20,8 @@ type Answer = Omit<MessageInput<typeof rangeResponse>, 'header'>;
  * order.
  */
 export function toStoreRange(request: Request): RangeRequest {
-  const limit = needsAllKeys(request) || request.limit <= 0 ? 0 : request.limit + (isSorted(request) ? 1 : 0);
+  const extraKeys = isSorted(request) ? 1 : 0;
+  const limit = needsAllKeys(request) || request.limit <= 0 ? 0 : request.limit + extraKeys;
   return {
     key: request.key,
     rangeEnd: request.rangeEnd,
@@ -87,7 +89,7 @@ function matchesFilters(request: Request, { modRevision, createRevision }: KeyVa
 type Comparator = (a: KeyValue, b: KeyValue) => number;
 
 const comparators: Record<number, Comparator> = {
-  [SortTarget.key]: (a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0),
+  [SortTarget.key]: (a, b) => ascending(a.key, b.key),
   [SortTarget.version]: (a, b) => a.version - b.version,
   [SortTarget.create]: (a, b) => a.createRevision - b.createRevision,
   [SortTarget.mod]: (a, b) => a.modRevision - b.modRevision,

@@ -117,7 +117,9 @@ function layoutOf(fields: Fields): CompiledMessage {
     const tag = (number << 3) | (packed ? 2 : resolved.wireType);
     const slot = { key, rule, tag, tagSize: varintSize(tag), kind: resolved };
     byNumber[number] = slot;
-    absent[key] = rule === 'repeated' ? emptyList : rule === 'oneof' ? undefined : resolved.defaultValue;
+    if (rule === 'repeated') absent[key] = emptyList;
+    else if (rule === 'oneof') absent[key] = undefined;
+    else absent[key] = resolved.defaultValue;
     return slot;
   });
   return { fields: slots, byNumber, emptyMessage: absent };

@@ -52,7 +52,10 @@ export class ChainedPlugins {
     const { configFolder, pluginFolders, timeoutMs } = this.#options;
     await this.delete(key);
     const plugins = await readChainedPlugins(configFolder);
-    if (plugins.length === 0) return void (await connect());
+    if (plugins.length === 0) {
+      await connect();
+      return;
+    }
     const path = `/proc/${pid}/ns/net`;
     const attachment: PodAttachment = {
       ...key,
@@ -63,8 +66,11 @@ export class ChainedPlugins {
       args: podArguments(pod, id),
       capabilities: podCapabilities(pod, []),
     };
+    // The record without a result marks the sandbox as incomplete, also after a restart of the kubelet.
     await this.#record(attachment);
-    await this.#record({ ...attachment, result: await addAttachment(attachment, timeoutMs, await connect()) });
+    const bridgeResult = await connect();
+    const result = await addAttachment(attachment, timeoutMs, bridgeResult);
+    await this.#record({ ...attachment, result });
   }
 
   /** A failure is only logged: the add-on may have been uninstalled, and the kubelet releases the address itself. */

@@ -28,5 +28,6 @@ export function withDeviceHealth(
 
 function healthOf(resourceID: string, resource: DeviceResource | undefined): ResourceHealth {
   const isHealthy = resource?.isCurrent ? resource.devices?.get(resourceID) : undefined;
-  return { resourceID, health: isHealthy === undefined ? 'Unknown' : isHealthy ? 'Healthy' : 'Unhealthy' };
+  if (isHealthy === undefined) return { resourceID, health: 'Unknown' };
+  return { resourceID, health: isHealthy ? 'Healthy' : 'Unhealthy' };
 }

@@ -13,12 +13,11 @@ export function planInit(builder: PlanBuilder): 'done' | 'wait' | 'failed' {
   // since.
   const isInitialized = hasStartedApps(pod, observed, sandboxId);
   for (const container of initContainers(pod)) {
+    if (isInitialized && !isSidecar(container)) continue;
     const instance = currentInstance(observed, container.name, sandboxId);
     const step = isSidecar(container)
       ? planSidecar(builder, container, instance)
-      : isInitialized
-        ? 'done'
-        : planInitContainer(builder, container, instance);
+      : planInitContainer(builder, container, instance);
     if (step !== 'done' && !isInitialized) return step;
   }
   return 'done';

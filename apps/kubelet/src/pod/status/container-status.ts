@@ -135,11 +135,12 @@ export function containerState(instance: ObservedContainer): ContainerState {
   if (instance.state === 'running') return { running: { startedAt: formatTime(instance.startedAtMs) } };
   if (instance.lostState !== undefined) return { terminated: instance.lostState };
   const failedToStart = instance.startError !== '' && instance.startedAtMs === 0;
+  const message = failedToStart ? instance.startError : instance.message;
   return {
     terminated: {
       exitCode: instance.exitCode,
       reason: failedToStart ? 'StartError' : reasonOf(instance),
-      message: failedToStart ? instance.startError : instance.message === '' ? undefined : instance.message,
+      message: message === '' ? undefined : message,
       startedAt: formatTime(instance.startedAtMs),
       finishedAt: formatTime(instance.finishedAtMs),
       containerID: instance.qualifiedId,

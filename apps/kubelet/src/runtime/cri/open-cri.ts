@@ -67,7 +67,9 @@ async function featuresOf(cri: Cri, { sandboxImage }: RuntimeOptions): Promise<C
 
 /** CRI has no flag for this feature, and older versions ignore its fields. */
 function imageVolumesOf({ name, version }: CriProperties): CriFeatures['imageVolumes'] {
-  const [whole, subPaths] = name === 'containerd' ? ['2.1', '2.2'] : name === 'cri-o' ? ['1.31', '1.33'] : ['0', '0'];
   const isAtLeast = (wanted: string): boolean => version.localeCompare(wanted, 'en', { numeric: true }) >= 0;
-  return { whole: isAtLeast(whole), subPaths: isAtLeast(subPaths) };
+  if (name === 'containerd') return { whole: isAtLeast('2.1'), subPaths: isAtLeast('2.2') };
+  if (name === 'cri-o') return { whole: isAtLeast('1.31'), subPaths: isAtLeast('1.33') };
+  const hasVersion = isAtLeast('0');
+  return { whole: hasVersion, subPaths: hasVersion };
 }

@@ -47,6 +47,7 @@ export function parseInspection(
   const startError = startErrorMessage(state.Error ?? '', found, Boolean(info.Config.Entrypoint?.length));
   const startedAtMs = timeMs(state.StartedAt);
   const neverStarted = startedAtMs === 0 && startError === '';
+  const stoppedState = neverStarted ? 'created' : 'exited';
   const container: ObservedContainer = {
     ...ids,
     qualifiedId: `docker://${info.Id}`,
@@ -55,7 +56,7 @@ export function parseInspection(
     round: Number(found[containerLabels.round] ?? 0),
     deviceIds: found[containerLabels.deviceIds] || undefined,
     sandboxId: found[containerLabels.sandboxId] ?? '',
-    state: running ? 'running' : neverStarted ? 'created' : 'exited',
+    state: running ? 'running' : stoppedState,
     pid: state.Pid,
     createdAtMs,
     startedAtMs,

@@ -14,7 +14,8 @@ type VolumeData = Readonly<Record<'driverName' | 'volumeHandle' | 'volumeLifecyc
  * state, the volume of a deleted pod would be detached while it is still staged.
  */
 export async function readOrRebuildStates(rootDir: string, log: Logger): Promise<StateFile[]> {
-  const files = new Map((await StateFile.readAll(rootDir, log)).map((file) => [uniqueVolumeName(file.state), file]));
+  const stored = await StateFile.readAll(rootDir, log);
+  const files = new Map(stored.map((file) => [uniqueVolumeName(file.state), file]));
   const known = new Set([...files.values()].flatMap(({ state }) => state.targets.map(({ path }) => path)));
   for (const folder of await findCsiFolders(rootDir)) {
     const target = `${folder}/mount`;
@@ -32,7 +33,9 @@ export async function readOrRebuildStates(rootDir: string, log: Logger): Promise
     };
     const file = files.get(uniqueVolumeName(source)) ?? new StateFile(rootDir, state);
     files.set(uniqueVolumeName(source), file);
-    await file.setTarget(target, { podUid: folder.split('/')[1]!, hasSucceeded: true });
+    // The folder begins with pods/UID/.
+    const podUid = folder.split('/')[1]!;
+    await file.setTarget(target, { podUid, hasSucceeded: true });
     log.warn({ path: join(rootDir, target) }, 'state of a volume rebuilt');
   }
   return [...files.values()];
@@ -40,5 +43,6 @@ export async function readOrRebuildStates(rootDir: string, log: Logger): Promise
 
 /** Looks for a mount point without touching it, because its server may not respond. */
 async function isListed(path: string): Promise<boolean> {
-  return (await readdir(dirname(path)).catch(ignoreMissing))?.includes(basename(path)) ?? false;
+  const names = await readdir(dirname(path)).catch(ignoreMissing);
+  return names?.includes(basename(path)) ?? false;
 }

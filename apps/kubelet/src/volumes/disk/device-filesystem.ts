@@ -54,10 +54,10 @@ async function findFilesystem(device: string): Promise<string | undefined> {
     if (error instanceof ProgramError && error.exitCode === 2) return '';
     throw error;
   });
-  const [type, usage, table] = ['TYPE', 'USAGE', 'PTTYPE'].map(
-    (key) => new RegExp(`^${key}=(.*)`, 'm').exec(text)?.[1],
-  );
-  if (usage === 'filesystem' || (type ?? table) === undefined) return type;
+  const valueOf = (key: string): string | undefined => new RegExp(`^${key}=(.*)`, 'm').exec(text)?.[1];
+  const type = valueOf('TYPE');
+  if (valueOf('USAGE') === 'filesystem') return type;
+  if (type === undefined && valueOf('PTTYPE') === undefined) return undefined;
   throw new VolumeError(
     `device "${device}" contains ${type ?? 'a partition table'}, so it is neither mounted nor formatted`,
   );

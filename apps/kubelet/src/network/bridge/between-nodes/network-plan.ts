@@ -8,6 +8,7 @@ import {
   mustParseCidr,
   mustParseIp,
 } from '@wherry/basics';
+import { ascending } from '@wherry/basics/compare';
 import { podNetworkNames, vxlanNetworkId } from '../pod-network-names.ts';
 import { gatewayOf, macFromIp, mustParsePodRange, parsePodRange } from '../pod-range.ts';
 import { findDeviceOnLink, type ObservedRoute } from './kernel-state.ts';
@@ -242,10 +243,5 @@ export function addressFault(self: OwnNode, name: string, address: string): Faul
 }
 
 export function compareAge(a: Peer, b: Peer): number {
-  return compare(a.created, b.created) || compare(a.name, b.name);
-}
-
-function compare(a: string, b: string): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
+  return ascending(a.created, b.created) || ascending(a.name, b.name);
 }

@@ -268,7 +268,8 @@ export class NodeNetwork {
     });
     const maxMtu = Math.min(...limits);
     const hasIpv6 = this.#families.some(({ family }) => family === 6);
-    const wanted = mtu === 0 ? Math.max(maxMtu, hasIpv6 ? minMtu[6] : 0) : mtu;
+    const lowestMtu = hasIpv6 ? minMtu[6] : 0;
+    const wanted = mtu === 0 ? Math.max(maxMtu, lowestMtu) : mtu;
     if (wanted === this.#mtu) return;
     const remedy = mtu === 0 ? "raise the MTU of the node's device" : 'lower --network-mtu, or remove the flag';
     if (wanted > maxMtu) log.warn({ mtu: wanted, maxMtu, remedy }, 'network MTU is too large');

@@ -1,4 +1,4 @@
-import type { Node } from '@wherry/api';
+import { isNodeReady, type Node } from '@wherry/api';
 import { wireguard } from '@wherry/api/wireguard';
 import { familyOf } from '@wherry/basics';
 import { addressOfFamily, parseNetworkAnnotations, type NetworkAnnotations } from './network-annotations.ts';
@@ -33,9 +33,8 @@ export function toPeer(node: Node, family: 4 | 6): Peer {
 }
 
 /** A kubelet cannot give its own Node the label of control planes. */
-export function isReadyControlPlane({ metadata, status }: Node): boolean {
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-  return metadata.labels?.[controlPlaneLabel] !== undefined && ready?.status === 'True';
+export function isReadyControlPlane(node: Node): boolean {
+  return node.metadata.labels?.[controlPlaneLabel] !== undefined && isNodeReady(node);
 }
 
 /** Removes the fields of a Node object that the pod network does not read, to save memory in large clusters. */

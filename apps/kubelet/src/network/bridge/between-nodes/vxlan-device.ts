@@ -39,7 +39,8 @@ export function vxlanDeviceCommands(
     ...(inet.some(isOwn) ? [] : [`addr add ${addressArguments(address, prefix, name)}`]),
     ...(usable?.flags.includes('UP') ? [] : [`link set ${name} up`]),
   ];
-  return { create: isUsable ? [] : [...(found === undefined ? [] : [`link del ${name}`]), create], configure };
+  if (isUsable) return { create: [], configure };
+  return { create: found === undefined ? [create] : [`link del ${name}`, create], configure };
 }
 
 /** Reports whether the device has the wanted settings that can be set only when it is created. */

@@ -48,6 +48,10 @@ export async function ensureDevice(options: DeviceOptions, mtu: number, links: r
   for (const range of ranges) await ensureFamily(range, link, log);
 }
 
+/**
+ * Parses `wg show DEVICE dump`, whose fields are separated by tabs. Its first line begins with the private key, the
+ * public key and the port. Each further line is a peer: key, preshared key, endpoint, allowed IPs, last handshake.
+ */
 export async function readDevice(): Promise<DeviceState> {
   const lines = (await runWg(['show', device, 'dump'])).trim().split('\n');
   const [own = [], ...rows] = lines.map((line) => line.split('\t'));
@@ -57,7 +61,8 @@ export async function readDevice(): Promise<DeviceState> {
     allowedIps: allowed === '(none)' ? [] : allowed.split(',').toSorted(),
     isConnected: Date.now() - Number(handshakeSeconds) * 1_000 < sessionMs,
   }));
-  return { publicKey: own[1] ?? '', port: Number(own[2]), peers };
+  const [, publicKey = '', listenPort] = own;
+  return { publicKey, port: Number(listenPort), peers };
 }
 
 /** The error has only a message, because the output of `wg` can contain the private key. */

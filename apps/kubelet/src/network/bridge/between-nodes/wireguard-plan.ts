@@ -53,14 +53,16 @@ export function planWireguard(
   nodes: readonly Node[],
   connected: ReadonlySet<string>,
 ): WireguardPlan {
-  const { name } = families[0]!;
+  const [primary] = families;
+  if (primary === undefined) throw new Error('the node has no IP family');
+  const { name } = primary;
   const own = nodes.find(({ metadata }) => metadata.name === name);
   if (own === undefined || !isWireguardMember(own)) {
     const message = `this node is not a member of the WireGuard network: if you trust its host, run "kubectl label node ${shellWord(name)} ${wireguard.memberLabel}=true"`;
     return { peers: [], relays: [], problems: [], condition: { status: 'True', reason: 'NodeNotMember', message } };
   }
   const others = nodes.filter((node) => node !== own && isWireguardMember(node));
-  const { members, problems } = findMembers(families, others);
+  const { members, problems } = findMembers(primary, families, others);
   problems.push(...families.flatMap((self) => ownRange(self, [toPeer(own, familyOf(self.podCidr))])));
   const planes = members.filter(({ node }) => isReadyControlPlane(node));
   const relays = planes.filter(({ key }) => connected.has(key));
@@ -86,10 +88,10 @@ export function planWireguard(
 
 /** Returns the usable nodes, the oldest first. Of two nodes with the same key or range, the older one is usable. */
 function findMembers(
+  primary: OwnNode,
   families: readonly OwnNode[],
   nodes: readonly Node[],
 ): { members: Member[]; problems: NetworkProblem[] } {
-  const primary = families[0]!;
   const taken = families.map(({ name, podCidr }) => ({ name, cidr: mustParsePodRange(podCidr) }));
   const members = new Map<string, Member>();
   const problems: NetworkProblem[] = [];
@@ -97,10 +99,10 @@ function findMembers(
   for (const { node, ...peer } of candidates.toSorted(compareAge)) {
     const { name } = peer;
     const key = node.metadata.annotations?.[wireguard.keyAnnotation] ?? '';
-    const inFamilies = families.map(({ podCidr }) => toPeer(node, familyOf(podCidr)));
+    const inFamilies = families.map((self) => ({ self, other: toPeer(node, familyOf(self.podCidr)) }));
     const fault =
       backendFault(primary, peer) ??
-      families.map((self, index) => rangeFault(self, inFamilies[index]!, taken)).find(Boolean) ??
+      inFamilies.map(({ self, other }) => rangeFault(self, other, taken)).find(Boolean) ??
       keyFault(name, key, members);
     if (fault !== undefined) {
       problems.push({ node: name, ...fault });
@@ -109,7 +111,7 @@ function findMembers(
     // The address of a node behind NAT belongs to another network, so an unusable one is not a fault.
     const address = peer.announced?.address;
     const isUsable = address !== undefined && addressFault(primary, name, address) === undefined;
-    const ranges = inFamilies.map(({ podCidr = '' }) => mustParsePodRange(podCidr));
+    const ranges = inFamilies.map(({ other }) => mustParsePodRange(other.podCidr ?? ''));
     taken.push(...ranges.map((cidr) => ({ name, cidr })));
     members.set(key, { node, key, ranges, endpoint: isUsable ? joinHostPort(address, wireguard.port) : undefined });
   }

@@ -49,7 +49,8 @@ export class WireguardTunnel {
 
   /** Calls `changed` when a tunnel opens or ends, or when the device is lost. */
   async watch(changed: () => void, signal: AbortSignal): Promise<void> {
-    for (let polls = 0, hasFailed = false; !signal.aborted; polls++) {
+    let hasFailed = false;
+    for (let polls = 0; !signal.aborted; polls++) {
       try {
         const state = await readDevice();
         if (connectedKeys(state).symmetricDifference(this.#connected).size > 0) changed();
@@ -70,13 +71,16 @@ export class WireguardTunnel {
    * new handshake 15 seconds after unanswered data, but only after minutes of unanswered keepalives.
    */
   async #probe({ peers }: DeviceState): Promise<void> {
-    const report = (error: Error | null): void => {
-      if (error !== null) this.#options.log.debug({ err: error }, 'wireguard probe not sent');
-    };
-    for (const range of peers.flatMap(({ isConnected, allowedIps }) => (isConnected ? allowedIps.slice(0, 1) : []))) {
+    for (const { isConnected, allowedIps } of peers) {
+      const [range] = allowedIps;
+      if (!isConnected || range === undefined) continue;
       await using socket = createSocket(`udp${familyOf(range)}`);
       const address = gatewayOf(mustParsePodRange(range));
-      report(await new Promise((resolve) => socket.on('error', resolve).send('', discardPort, address, resolve)));
+      const error = await new Promise<Error | null>((resolve) => {
+        socket.on('error', resolve);
+        socket.send('', discardPort, address, resolve);
+      });
+      if (error !== null) this.#options.log.debug({ err: error }, 'wireguard probe not sent');
     }
   }
 }
@@ -94,11 +98,10 @@ function peerChanges(wanted: readonly WireguardPeer[], state: DeviceState): stri
     const old = present.get(key);
     // A connected peer keeps the address from which its packets come, which can be that of a NAT.
     const keepsEndpoint = endpoint === undefined || old?.isConnected === true || old?.endpoint === endpoint;
-    const settings = [
-      ...(keepsEndpoint ? [] : ['endpoint', endpoint]),
-      ...(old === undefined ? ['persistent-keepalive', keepaliveSeconds] : []),
-      ...(old?.allowedIps.join() === allowedIps.join() ? [] : ['allowed-ips', allowedIps.join()]),
-    ];
+    const settings: string[] = [];
+    if (!keepsEndpoint) settings.push('endpoint', endpoint);
+    if (old === undefined) settings.push('persistent-keepalive', keepaliveSeconds);
+    if (old?.allowedIps.join() !== allowedIps.join()) settings.push('allowed-ips', allowedIps.join());
     if (settings.length > 0) changes.push([key, ...settings]);
   }
   return changes;

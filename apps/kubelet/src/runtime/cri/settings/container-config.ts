@@ -90,12 +90,9 @@ function createMount(mount: ContainerMount, input: ContainerInput): CriMount {
   const { container, info, imageVolumes, placement, sandboxConfig } = input;
   const { uids, gids } = sandboxConfig.linux?.securityContext?.namespaceOptions?.usernsOptions ?? {};
   if (imageSubPath !== undefined) {
-    const missing = !imageVolumes.whole
-      ? 'image volumes'
-      : imageSubPath && !imageVolumes.subPaths
-        ? 'a subPath of an image volume'
-        : '';
-    if (missing) throw new MountError(`${info.name} ${info.version} does not support ${missing}`);
+    const unsupported = (feature: string) => new MountError(`${info.name} ${info.version} does not support ${feature}`);
+    if (!imageVolumes.whole) throw unsupported('image volumes');
+    if (imageSubPath && !imageVolumes.subPaths) throw unsupported('a subPath of an image volume');
     return { containerPath, image: { image: source }, imageSubPath, readonly: true };
   }
   const inSpec = container.volumeMounts?.find(({ mountPath }) => mountPath === containerPath);

@@ -55,10 +55,11 @@ export function createSandboxConfig(input: SandboxInput): CriSandboxConfig {
 
 function namespacesOf({ spec }: Pod, firstHostId: number | undefined): CriNamespaces {
   const ids = [{ hostId: firstHostId, containerId: 0, length: idsPerPod }];
+  const ownPidScope = spec.shareProcessNamespace ? 'POD' : 'CONTAINER';
   return {
     network: spec.hostNetwork ? 'NODE' : 'POD',
     ipc: spec.hostIPC ? 'NODE' : 'POD',
-    pid: spec.hostPID ? 'NODE' : spec.shareProcessNamespace ? 'POD' : 'CONTAINER',
+    pid: spec.hostPID ? 'NODE' : ownPidScope,
     usernsOptions: firstHostId === undefined ? undefined : { mode: 'POD', uids: ids, gids: ids },
   };
 }

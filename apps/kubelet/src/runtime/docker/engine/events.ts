@@ -34,17 +34,22 @@ export async function followEngineEvents(
       const stream = (await docker.getEvents(await events.connect())) as Readable;
       addAbortSignal(signal, stream);
       events.opened?.();
-      let rest = '';
-      for await (const chunk of stream) {
-        const lines = (rest + String(chunk)).split('\n');
-        rest = lines.pop() ?? '';
-        if (rest.length > maxLineBytes) throw new Error('an event of the Docker engine is longer than 1 MiB');
-        for (const line of lines) if (line !== '') events.received(JSON.parse(line) as EngineEvent);
-      }
+      await readEvents(stream, (event) => events.received(event));
     } catch (error) {
       if (signal.aborted) return;
       events.failed(error);
     }
     await pause(reconnectMs, signal);
+  }
+}
+
+/** Reads until the stream ends. The engine sends one JSON object on each line. */
+async function readEvents(stream: Readable, received: (event: EngineEvent) => void): Promise<void> {
+  let rest = '';
+  for await (const chunk of stream) {
+    const lines = (rest + String(chunk)).split('\n');
+    rest = lines.pop() ?? '';
+    if (rest.length > maxLineBytes) throw new Error('an event of the Docker engine is longer than 1 MiB');
+    for (const line of lines) if (line !== '') received(JSON.parse(line) as EngineEvent);
   }
 }

@@ -215,7 +215,7 @@ export const hostsSuites: readonly Suite[] = [
     level: 'all',
     minutes: 3,
     files: 'test/hosts/downgrade/*.test.ts',
-    covers: [wherry('{config,host}')],
+    covers: ['apps/wherry/src/{config,host}'],
     ...fromRelease('f5e77c22'),
   },
   ...releasedCommits.slice(0, -1).map(

@@ -9,6 +9,7 @@ const ladder = {
   client: ['api', 'apimachinery'],
   'command-line': ['client', 'api', 'apimachinery'],
   kubectl: ['command-line', 'client', 'api', 'apimachinery', 'streaming', 'pki'],
+  'api-commands': ['kubectl', 'diagnosis', 'command-line', 'client', 'api', 'apimachinery'],
   raft: [],
   store: ['raft'],
   pki: [],
@@ -114,7 +115,7 @@ const wherryRules = [
   })),
   {
     name: 'only-the-list-imports-commands',
-    from: { path: `${wherry}(?!(command-list|api-commands)\\.ts)`, pathNot: test },
+    from: { path: `${wherry}(?!command-list\\.ts)`, pathNot: test },
     to: { path: `${wherry}commands/.*-command\\.ts$` },
   },
   {
@@ -138,6 +139,7 @@ module.exports = {
       from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|playground|npm-package|compose)/' },
       to: { path: '^apps/', pathNot: '^apps/$1/' },
     },
+    { name: 'the-playground-has-no-host', severity: 'error', from: { path: '^apps/playground/' }, to: { path: '^apps/wherry/' } },
     { name: 'packages-do-not-import-apps', severity: 'error', from: { path: '^packages/' }, to: { path: '^apps/' } },
     {
       name: 'a-suite-imports-no-other-suite',

@@ -1,7 +1,6 @@
 import type { CommandEntry, Io } from '@wherry/command-line';
 import { kubectlCommands } from '@wherry/kubectl';
-import { explainCommands } from './api-commands.ts';
-import { withHistory } from './commands/history/with-history.ts';
+import { explainCommands, withHistory } from '@wherry/api-commands';
 
 /** Commands that create, operate and remove clusters. */
 export const clusterCommands: readonly CommandEntry[] = [

@@ -1,42 +1,9 @@
-import { Readable, Writable } from 'node:stream';
-import { runProgram } from '@wherry/command-line/program';
+import { runInProcess, type CommandHost, type CommandResult } from '@wherry/harness/run-in-process';
 import { wherryCommands } from '../command-list.ts';
 
-export interface CommandResult {
-  code: number;
-  out: string;
-  err: string;
-}
+export type { CommandResult };
 
-export interface CommandHost {
-  folder: string;
-  env?: Record<string, string>;
-  now?: () => Date;
-  /** Interrupts the command. */
-  signal?: AbortSignal;
-}
-
-/** Runs a `wherry` command in this process, without input. The default environment has only a home folder. */
-export async function runCommand(
-  argv: readonly string[],
-  { folder, env, now, signal }: CommandHost,
-): Promise<CommandResult> {
-  const texts = { out: '', err: '' };
-  const to = (name: 'out' | 'err') =>
-    new Writable({
-      write(chunk: Buffer, _, done) {
-        texts[name] += chunk.toString();
-        done();
-      },
-    });
-  const code = await runProgram([...argv], wherryCommands, {
-    stdin: Readable.from([]),
-    stdout: to('out'),
-    stderr: to('err'),
-    env: { PATH: '', HOME: folder, ...env },
-    cwd: folder,
-    signal: signal ?? new AbortController().signal,
-    now: now ?? (() => new Date()),
-  });
-  return { code, ...texts };
+/** Runs a `wherry` command in this process. */
+export function runCommand(argv: readonly string[], host: CommandHost): Promise<CommandResult> {
+  return runInProcess(wherryCommands, argv, host);
 }

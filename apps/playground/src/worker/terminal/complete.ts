@@ -4,7 +4,7 @@ import { globalFlags, type CommandSpec } from '@wherry/command-line';
 import { runProgram } from '@wherry/command-line/program';
 import { completionFlags, flagsWithValue } from '@wherry/kubectl/completion';
 import { resolvePath } from '@wherry/shell';
-import { apiCommands } from '@wherry/wherry/api-commands';
+import { apiCommands } from '@wherry/api-commands';
 import { files } from '../../node/fs.ts';
 
 /** Returns the words that may stand at the end of a line. The terminal keeps those that match. */

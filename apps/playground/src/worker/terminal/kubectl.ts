@@ -2,7 +2,7 @@ import { Readable, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { runProgram } from '@wherry/command-line/program';
 import { fromBytes, type Program } from '@wherry/shell';
-import { apiCommands } from '@wherry/wherry/api-commands';
+import { apiCommands } from '@wherry/api-commands';
 
 /** Returns Wherry's command line as a program of the shell. */
 export function createKubectl(size: { columns: number; rows: number }, now: () => Date): Program {

@@ -1,17 +1,19 @@
 import type { CommandEntry } from '@wherry/command-line';
 import { kubectlCommands } from '@wherry/kubectl';
-import { withHistory } from './commands/history/with-history.ts';
+import { withHistory } from './history/with-history.ts';
+
+export { withHistory };
 
 export const explainCommands: readonly CommandEntry[] = [
   {
     name: 'why',
     summary: 'Find the root cause of a problem, and show a command that would repair it',
-    load: async () => (await import('./commands/explain/why-command.ts')).whyCommand,
+    load: async () => (await import('./explain/why-command.ts')).whyCommand,
   },
   {
     name: 'trace',
     summary: 'Show who created or changed an object, which components reacted, and how long each step took',
-    load: async () => (await import('./commands/explain/trace-command.ts')).traceCommand,
+    load: async () => (await import('./explain/trace-command.ts')).traceCommand,
   },
 ].map((entry) => ({ ...entry, group: 'Cluster Commands' }));
 

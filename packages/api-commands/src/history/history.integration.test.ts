@@ -1,15 +1,16 @@
-import { writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { configMaps, namespaces, pods, secrets } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
-import { runCommand, type CommandResult } from '../../testing/run-command.ts';
-import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { runCommand, type CommandResult } from '../testing/run-command.ts';
 
 const minute = 60_000;
 const inDefault = { namespace: 'default' };
 let cluster: TestApiserver;
-const folder = temporaryFolder(afterAll);
+const { path: folder, remove: removeFolder } = mkdtempDisposableSync(join(tmpdir(), 'wherry-'));
+afterAll(() => removeFolder());
 let kubeconfig = '';
 /** The clock of the apiserver. */
 let nowMs = Date.parse('2026-12-24T12:00:00Z');

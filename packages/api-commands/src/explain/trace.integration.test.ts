@@ -1,4 +1,6 @@
+import { mkdtempDisposableSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   clusterRoleBindings,
@@ -17,11 +19,11 @@ import {
 import type { KubeObject } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '@wherry/harness/control-plane/simulated-cluster';
-import { runCommand, type CommandResult } from '../../testing/run-command.ts';
-import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { runCommand, type CommandResult } from '../testing/run-command.ts';
 
 let cluster: Cluster;
-const folder = temporaryFolder(afterAll);
+const { path: folder, remove: removeFolder } = mkdtempDisposableSync(join(tmpdir(), 'wherry-'));
+afterAll(() => removeFolder());
 let kubeconfig = '';
 beforeAll(async () => {
   cluster = await startCluster();

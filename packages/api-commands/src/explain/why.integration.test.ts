@@ -1,9 +1,12 @@
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster, type Cluster } from '@wherry/harness/control-plane/simulated-cluster';
-import { runCommand } from '../../testing/run-command.ts';
-import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { runCommand } from '../testing/run-command.ts';
 
-const folder = temporaryFolder(afterAll);
+const { path: folder, remove: removeFolder } = mkdtempDisposableSync(join(tmpdir(), 'wherry-'));
+afterAll(() => removeFolder());
 let cluster: Cluster;
 let admin: string;
 const run = (kubeconfig: string, ...args: string[]) => runCommand(args, { folder, env: { KUBECONFIG: kubeconfig } });

@@ -5,7 +5,8 @@ const ladder = {
   apimachinery: [],
   api: ['apimachinery'],
   cel: ['apimachinery'],
-  diagnosis: ['api', 'apimachinery'],
+  'network-policy': ['api', 'apimachinery'],
+  diagnosis: ['network-policy', 'api', 'apimachinery'],
   client: ['api', 'apimachinery'],
   'command-line': ['client', 'api', 'apimachinery'],
   kubectl: ['command-line', 'client', 'api', 'apimachinery', 'streaming', 'pki'],
@@ -228,13 +229,13 @@ module.exports = {
     {
       name: 'no-io-in-api-and-apimachinery',
       severity: 'error',
-      from: { path: '^packages/((api|apimachinery)/src/|basics/src/(ip|duration)\\.ts)', pathNot: '\\.test\\.ts$' },
+      from: { path: '^packages/((api|apimachinery|network-policy)/src/|basics/src/(ip|duration)\\.ts)', pathNot: '\\.test\\.ts$' },
       to: { dependencyTypes: ['core'] },
     },
     {
       name: 'no-io-through-basics',
       severity: 'error',
-      from: { path: '^packages/(api|apimachinery)/src/', pathNot: '\\.test\\.ts$' },
+      from: { path: '^packages/(api|apimachinery|network-policy)/src/', pathNot: '\\.test\\.ts$' },
       to: { path: '^packages/basics/', pathNot: '/(ip|duration)\\.ts$' },
     },
     {

@@ -44,6 +44,7 @@ const ownPackages = {
   '@wherry/client/yaml-options': '/packages/client/src/yaml-options.ts',
   '@wherry/client/trace': '/packages/client/src/trace/index.ts',
   '@wherry/diagnosis': '/packages/diagnosis/src/index.ts',
+  '@wherry/network-policy': '/packages/network-policy/src/index.ts',
 } as const;
 
 export const importMap: Readonly<Record<string, string>> = {

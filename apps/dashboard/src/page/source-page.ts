@@ -17,6 +17,7 @@ const folders: readonly (readonly [prefix: string, folder: string])[] = [
   ['/packages/basics/src/', 'packages/basics/src/'],
   ['/packages/client/src/', 'packages/client/src/'],
   ['/packages/diagnosis/src/', 'packages/diagnosis/src/'],
+  ['/packages/network-policy/src/', 'packages/network-policy/src/'],
   ...libraryFolders.map((name) => [`/libraries/${name}/`, `node_modules/${name}/`] as const),
 ];
 

@@ -1,8 +1,8 @@
 import type { Endpoint, EndpointSlice } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
+import { addressToNumber, compareAddresses } from '@wherry/network-policy';
 import type { ProxyConfig } from './config.ts';
 import { addressIn, familyName } from './family.ts';
-import { addressToNumber, compareAddresses } from './policy/address-set.ts';
 import type { ProxiedPort } from './service-ports.ts';
 
 /** An endpoint of a Service port. */

@@ -1,12 +1,11 @@
 import type { Pod } from '@wherry/api';
 import { describe, expect, test } from 'vitest';
+import { addressToNumber, cidrAddresses, difference, toCidrs, toPolicyPod } from '@wherry/network-policy';
 import { scenarioModel } from '../testing/ipv6.ts';
 import { defaultConfig, scenarios, service, slice } from '../testing/scenarios.ts';
 import { addressesIn, type IpFamily } from './family.ts';
 import { createModelBuilder } from './model.ts';
 import { nodePortAddresses } from './nodeport-addresses.ts';
-import { addressToNumber, cidrAddresses, difference, toCidrs } from './policy/address-set.ts';
-import { toPolicyPod } from './policy/policy-view.ts';
 import type { ServiceView } from './service-model.ts';
 import { proxiedPorts } from './service-ports.ts';
 

@@ -1,7 +1,8 @@
 import { isIPv4 } from 'node:net';
 import { bitsOf, familyOf, formatCidr, formatIp, networkOf, parseCidr, parseIp, unmapIp } from '@wherry/basics';
+import type { IpFamily } from '@wherry/network-policy';
 
-export type IpFamily = 4 | 6;
+export type { IpFamily };
 
 /** Returns the name of a family in the API and in metrics. */
 export function familyName(family: IpFamily): 'IPv4' | 'IPv6' {

@@ -1,9 +1,8 @@
+import { policyModel, type PolicyModel, type PolicyView } from '@wherry/network-policy';
 import { cacheByObject } from './cache-by-object.ts';
 import type { ProxyConfig } from './config.ts';
 import { findEntranceHolders, lostEntrances, serviceKey, type EntranceHolders } from './external-ips.ts';
 import { cidrsIn } from './family.ts';
-import { policyModel, type PolicyModel } from './policy/policy-model.ts';
-import type { PolicyView } from './policy/policy-view.ts';
 import { serviceModel, type ServiceModel, type ServiceView, type SharedPort } from './service-model.ts';
 import { poolAddressesOf } from './service-ports.ts';
 import type { UdpServicePort } from './udp-flows.ts';

@@ -1,7 +1,8 @@
 import { loadBalancerSource, type Service } from '@wherry/api';
+import type { PortProtocol } from '@wherry/network-policy';
 import { addressesIn, addressIn, cidrsIn, type IpFamily } from './family.ts';
 
-export type PortProtocol = 'tcp' | 'udp' | 'sctp';
+export type { PortProtocol };
 
 /** A port of a Service whose traffic kube-proxy routes. */
 export interface ProxiedPort {

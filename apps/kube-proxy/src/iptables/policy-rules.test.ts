@@ -3,12 +3,10 @@ import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort, Pod } from '@
 import type { RuleSet } from '@wherry/node-iptables';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { addressToNumber, policyModel, toPolicyPod, type PolicyView, trimPodForPolicies } from '@wherry/network-policy';
 import { isAllowedByPolicyRules } from '../testing/packet-simulation.ts';
-import { addressToNumber } from '../core/policy/address-set.ts';
 import { type PolicyCluster, type Connection, isConnectionAllowed } from '../testing/policy-oracle.ts';
-import { policyModel } from '../core/policy/policy-model.ts';
 import { policyRules } from './policy-rules.ts';
-import { toPolicyPod, type PolicyView, trimPodForPolicies } from '../core/policy/policy-view.ts';
 import { inIPv6 } from '../testing/ipv6.ts';
 import { cases } from '@wherry/harness/cases';
 

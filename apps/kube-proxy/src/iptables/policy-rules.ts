@@ -1,6 +1,5 @@
 import * as r from '@wherry/node-iptables';
 import type { Chain, DesiredTable, Jump, RulePart, Rule } from '@wherry/node-iptables';
-import { hostCidr, type IpFamily } from '../core/family.ts';
 import {
   type AddressSet,
   numberToAddress,
@@ -8,9 +7,13 @@ import {
   toCidrs,
   union,
   difference,
-} from '../core/policy/address-set.ts';
-import type { LocalPod, PolicyModel, PolicySet } from '../core/policy/policy-model.ts';
-import { allPorts, type PortRange } from '../core/policy/policy-ports.ts';
+  type LocalPod,
+  type PolicyModel,
+  type PolicySet,
+  allPorts,
+  type PortRange,
+} from '@wherry/network-policy';
+import { hostCidr, type IpFamily } from '../core/family.ts';
 import * as names from './chain-names.ts';
 
 /**

@@ -1,9 +1,16 @@
 import { createHash } from 'node:crypto';
 import { comment } from '@wherry/nftables';
+import {
+  cidrAddresses,
+  numberToAddress,
+  toCidrs,
+  union,
+  type AllowedTraffic,
+  type PolicyModel,
+  type PolicySet,
+  allPorts,
+} from '@wherry/network-policy';
 import type { IpFamily } from '../core/family.ts';
-import { cidrAddresses, numberToAddress, toCidrs, union } from '../core/policy/address-set.ts';
-import type { AllowedTraffic, PolicyModel, PolicySet } from '../core/policy/policy-model.ts';
-import { allPorts } from '../core/policy/policy-ports.ts';
 import { chain, declaration, element, hook, type Item } from './items.ts';
 import { familySyntax, identifier, protocolNumbers, range } from './syntax.ts';
 

@@ -1,7 +1,7 @@
 import { mustParseIp } from '@wherry/basics';
+import type { PolicyView } from '@wherry/network-policy';
 import { addressesIn, cidrsIn, type IpFamily } from '../core/family.ts';
 import { createModelBuilder, type ProxyModel } from '../core/model.ts';
-import type { PolicyView } from '../core/policy/policy-view.ts';
 import { defaultConfig, type Scenario } from './scenarios.ts';
 
 const network = mustParseIp('fd00::').value;

@@ -1,6 +1,5 @@
 import type { NetworkPolicy } from '@wherry/api';
-import { addressToNumber } from '../core/policy/address-set.ts';
-import type { PolicyPod, PolicyView } from '../core/policy/policy-view.ts';
+import { addressToNumber, type PolicyPod, type PolicyView } from '@wherry/network-policy';
 
 /** NetworkPolicies for a web server and a database. Their pods are on node1 and node2, and clients on node2. */
 const policies: readonly NetworkPolicy[] = [

@@ -1,6 +1,6 @@
 import type { Namespace, NetworkPolicy, Pod } from '@wherry/api';
-import { cidrContains, familyOf, mustParseCidr, mustParseIp } from '@wherry/basics';
-import { policyModel, toPolicyPod, type LocalPod } from '@wherry/kube-proxy/model';
+import { familyOf, mustParseIp } from '@wherry/basics';
+import { admits, policyModel, toPolicyPod, type LocalPod } from '@wherry/network-policy';
 
 /** The first packet of a connection, after a Service has replaced its destination. */
 export interface Packet {
@@ -27,11 +27,6 @@ export class Policies {
   allows(direction: 'egress' | 'ingress', { from, to, protocol, port }: Packet): boolean {
     const [own, peer] = direction === 'egress' ? [from, to] : [to, from];
     const set = this.#pods[familyOf(own)].get(mustParseIp(own).value)?.[direction];
-    const isAllowed = set?.allowed.some(
-      ({ peerCidrs, ports }) =>
-        (peerCidrs?.some((cidr) => cidrContains(mustParseCidr(cidr), mustParseIp(peer))) ?? true) &&
-        (ports?.some((range) => range.protocol === protocol && range.first <= port && port <= range.last) ?? true),
-    );
-    return isAllowed ?? true;
+    return set === undefined || admits(set.allowed, { peer: mustParseIp(peer), protocol, port });
   }
 }

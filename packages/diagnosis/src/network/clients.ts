@@ -5,15 +5,9 @@ import { failuresIn, logOf } from '../logs.ts';
 import { editPodsCommands, patchPodsCommands } from '../repairs/pod-templates.ts';
 import { listNames, namesOf, sentence, suggestion, titleOf } from '../wording.ts';
 import { addressesOf, serviceOfHost, type Address } from './addresses.ts';
-import {
-  allowCommand,
-  applyPolicies,
-  describePolicy,
-  dnsTraffic,
-  type Direction,
-  type Traffic,
-} from './network-policies.ts';
-import { findPort, hasSelector, podsOfService, targetPortOf } from './services.ts';
+import { allowCommand, describePolicy, dnsTraffic } from './network-policies.ts';
+import { applyPolicies, serviceTraffic, type Direction, type Traffic } from './policy-verdicts.ts';
+import { findPort, hasSelector, podsOfService } from './services.ts';
 
 type Obstacle = Explanation | undefined;
 
@@ -102,8 +96,8 @@ function findObstacle(view: ClusterView, from: Pod, { host, port: number, isCert
     };
   const [to] = hasSelector(service) ? podsOfService(view, service) : [];
   const dns = explainBlocked(view, 'egress', dnsTraffic(view, from), 'DNS');
-  if (dns || !to?.status?.podIP || to === from || !port) return dns;
-  const traffic = { from, to, port: targetPortOf(port, to) ?? 0, protocol: port.protocol ?? 'TCP' };
+  if (dns || !to?.status?.podIP || !port) return dns;
+  const traffic = serviceTraffic(view, { from, to, service, port });
   return explainBlocked(view, 'egress', traffic) ?? explainBlocked(view, 'ingress', traffic);
 }
 

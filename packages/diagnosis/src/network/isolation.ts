@@ -5,8 +5,9 @@ import type { ClusterView } from '../cluster-view.ts';
 import { noteOn, refOf, type Fault } from '../finding.ts';
 import { editCommands } from '../repairs/commands.ts';
 import { countOf, titleOf } from '../wording.ts';
-import { allowCommand, applyPolicies, closingPolicies, describePolicy, dnsTraffic } from './network-policies.ts';
-import { hasSelector, podsOfService, targetPortOf } from './services.ts';
+import { allowCommand, describePolicy, dnsTraffic } from './network-policies.ts';
+import { applyPolicies, closingPolicies, serviceTraffic } from './policy-verdicts.ts';
+import { hasSelector, podsOfService } from './services.ts';
 
 /** Notes the NetworkPolicies that cut pods off. The objects do not show whether this is intended. */
 export function* checkIsolation(view: ClusterView): Iterable<Fault> {
@@ -47,7 +48,7 @@ function* checkService(view: ClusterView, service: Service): Iterable<Fault> {
   const [to] = podsOfService(view, service);
   if (to === undefined) return;
   const closing = (service.spec.ports ?? []).map((port) =>
-    closingPolicies(view, { from: to, to, port: targetPortOf(port, to) ?? 0, protocol: port.protocol ?? 'TCP' }),
+    closingPolicies(view, serviceTraffic(view, { from: to, to, service, port })),
   );
   const [policies = []] = closing;
   if (policies[0] === undefined || closing.some((one) => one.length === 0)) return;

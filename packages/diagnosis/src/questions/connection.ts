@@ -5,23 +5,15 @@ import { ClusterView } from '../cluster-view.ts';
 import { diagnose, findingsAbout } from '../diagnose.ts';
 import { refOf, type Explanation, type Finding } from '../finding.ts';
 import { dnsPolicyCommands, serviceHint } from '../network/clients.ts';
+import { allowCommand, describePolicy, dnsTraffic, findDns } from '../network/network-policies.ts';
 import {
-  allowCommand,
   applyPolicies,
-  describePolicy,
-  dnsTraffic,
-  findDns,
+  primaryFamily,
+  serviceTraffic,
   type Direction,
   type Traffic,
-} from '../network/network-policies.ts';
-import {
-  endpointsOf,
-  explainClosedPort,
-  findPort,
-  hasSelector,
-  podsOfService,
-  targetPortOf,
-} from '../network/services.ts';
+} from '../network/policy-verdicts.ts';
+import { endpointsOf, explainClosedPort, findPort, hasSelector, podsOfService } from '../network/services.ts';
 import { adviceCommands, commandOn, kubectl, note, replaceCommand } from '../repairs/commands.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { countOf, listNames, namesOf, titleOf } from '../wording.ts';
@@ -94,9 +86,10 @@ function* walk(view: ClusterView, from: Pod, address: ReturnType<typeof parseSer
     ? podsOfService(view, service).filter((pod) => isPodReady(pod) || service.spec.publishNotReadyAddresses)
     : [];
   yield* reachEndpoints(view, from, service, pods);
-  const traffic = pods.map((to) => ({ from, to, port: targetPortOf(port, to) ?? 0, protocol: port.protocol ?? 'TCP' }));
-  for (const direction of ['egress', 'ingress'] as const)
-    yield* passPolicies(view, direction, traffic, titleOf(service));
+  const traffic = pods.map((to) => serviceTraffic(view, { from, to, service, port }));
+  const fallback = traffic.find(({ family }) => family !== primaryFamily(service, from));
+  const target = fallback ? `${titleOf(service)} over IPv${fallback.family}` : titleOf(service);
+  for (const direction of ['egress', 'ingress'] as const) yield* passPolicies(view, direction, traffic, target);
   const closed = explainClosedPort(view, service, port, pods);
   if (closed) yield failure([from, service], closed);
 }

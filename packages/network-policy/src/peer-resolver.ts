@@ -2,6 +2,7 @@ import { type LabelSelector, labelSelectorRequirements, matchesLabelRequirements
 import type { IPBlock, NetworkPolicyPeer } from '@wherry/api';
 import {
   type AddressSet,
+  type IpFamily,
   toAddressSet,
   cidrAddresses,
   intersection,
@@ -9,7 +10,6 @@ import {
   union,
   difference,
 } from './address-set.ts';
-import type { IpFamily } from '../family.ts';
 import type { PolicyPod, PolicyView } from './policy-view.ts';
 import type { NamedPort } from './policy-ports.ts';
 
@@ -55,6 +55,13 @@ export class PeerResolver {
     );
   }
 
+  /** Returns the namespaces in which a peer of a policy in `namespace` selects pods. */
+  namespacesOf(namespaceSelector: LabelSelector | undefined, namespace: string): string[] {
+    if (namespaceSelector === undefined) return [namespace];
+    const matches = compileSelector(namespaceSelector);
+    return [...this.#view.namespaceLabels].filter(([, labels]) => matches(labels)).map(([name]) => name);
+  }
+
   #peer(peer: NetworkPolicyPeer, namespace: string): AddressSet {
     if (peer.ipBlock !== undefined) return blockAddresses(peer.ipBlock, this.family);
     const scope = peer.namespaceSelector === undefined ? namespace : '';
@@ -67,11 +74,7 @@ export class PeerResolver {
   }
 
   #selected({ namespaceSelector, podSelector }: NetworkPolicyPeer, namespace: string): AddressSet {
-    const matchesNamespace = compileSelector(namespaceSelector);
-    const namespaces =
-      namespaceSelector === undefined
-        ? [namespace]
-        : [...this.#view.namespaceLabels].filter(([, labels]) => matchesNamespace(labels)).map(([name]) => name);
+    const namespaces = this.namespacesOf(namespaceSelector, namespace);
     // The apiserver rejects a peer without any selector. Here, it matches nothing.
     const isSelected =
       podSelector === undefined && namespaceSelector !== undefined ? () => true : compileSelector(podSelector);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { policyScenario } from '../../testing/policy-scenario.ts';
-import { policyModel } from './policy-model.ts';
+import { policyModel } from '@wherry/network-policy';
+import { policyScenario } from '../testing/policy-scenario.ts';
 
 test.for([
   ['the pods of this node and no others', '10.244.0.0/24', true],

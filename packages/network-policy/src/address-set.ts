@@ -1,5 +1,6 @@
-import { bitsOf, cidrSize, formatIp, mustParseIp, networkOf, parseCidr } from '@wherry/basics';
-import type { IpFamily } from '../family.ts';
+import { bitsOf, cidrSize, formatIp, mustParseIp, networkOf, parseCidr, parseIp, unmapIp } from '@wherry/basics/ip';
+
+export type IpFamily = 4 | 6;
 
 /** A range of addresses as numbers, from `first` to `last` inclusive. */
 interface Range {
@@ -19,12 +20,23 @@ export function addressToNumber(address: string): bigint {
   return mustParseIp(address).value;
 }
 
+/** Returns the first valid address of a family as a number. */
+export function addressOfFamily(family: IpFamily, texts: readonly (string | undefined)[]): bigint | undefined {
+  for (const text of texts) {
+    const ip = parseIp(text ?? '');
+    // No packet has an IPv4-mapped address.
+    if (ip?.family === family && unmapIp(ip).family === family) return ip.value;
+  }
+  return undefined;
+}
+
 export function numberToAddress(value: bigint, family: IpFamily): string {
   return formatIp({ family, value });
 }
 
 export function compareAddresses(a: bigint, b: bigint): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
 }
 
 /** Returns the addresses in a CIDR range, or undefined if the text is no range of the family. */
@@ -53,7 +65,9 @@ export function difference(set: AddressSet, taken: AddressSet): AddressSet {
 
 export function intersection(a: AddressSet, b: AddressSet): AddressSet {
   const both: Range[] = [];
-  for (let [i, j] = [0, 0]; i < a.length && j < b.length; ) {
+  let i = 0;
+  let j = 0;
+  while (i < a.length && j < b.length) {
     const left = a[i] as Range;
     const right = b[j] as Range;
     const first = left.first > right.first ? left.first : right.first;
@@ -72,7 +86,10 @@ export function toCidrs(set: AddressSet, family: IpFamily): string[] {
     for (let at = first; at <= last; ) {
       let size = 1n;
       let prefix = bitsOf({ family });
-      while ((at & size) === 0n && at + 2n * size - 1n <= last) [size, prefix] = [2n * size, prefix - 1];
+      while ((at & size) === 0n && at + 2n * size - 1n <= last) {
+        size *= 2n;
+        prefix--;
+      }
       cidrs.push(`${numberToAddress(at, family)}/${prefix}`);
       at += size;
     }

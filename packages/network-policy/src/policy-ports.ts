@@ -1,5 +1,6 @@
 import type { NetworkPolicyPort } from '@wherry/api';
-import type { PortProtocol } from '../service-ports.ts';
+
+export type PortProtocol = 'tcp' | 'udp' | 'sctp';
 
 /** A range of ports, from `first` to `last` inclusive. */
 export interface PortRange {
@@ -46,7 +47,8 @@ export function parsePolicyPorts(ports: readonly NetworkPolicyPort[] | undefined
 
 export function toPortProtocol(word: string | undefined): PortProtocol | undefined {
   if (word === undefined || word === 'TCP') return 'tcp';
-  return word === 'UDP' ? 'udp' : word === 'SCTP' ? 'sctp' : undefined;
+  if (word === 'UDP') return 'udp';
+  return word === 'SCTP' ? 'sctp' : undefined;
 }
 
 export function isValidPort(number: number): boolean {

@@ -1,7 +1,13 @@
 import type { NetworkPolicy } from '@wherry/api';
-import type { ProxyConfig } from '../config.ts';
-import type { IpFamily } from '../family.ts';
-import { type AddressSet, allAddresses, cidrAddresses, compareAddresses, hasAddress, toCidrs } from './address-set.ts';
+import {
+  type AddressSet,
+  type IpFamily,
+  allAddresses,
+  cidrAddresses,
+  compareAddresses,
+  hasAddress,
+  toCidrs,
+} from './address-set.ts';
 import { compileSelector, PeerResolver } from './peer-resolver.ts';
 import { mergePortRanges, parsePolicyPorts, type PolicyPorts, type PortRange } from './policy-ports.ts';
 import type { PolicyPod, PolicyView } from './policy-view.ts';
@@ -46,23 +52,21 @@ export interface AllowedTraffic {
   readonly ports: readonly PortRange[] | undefined;
 }
 
-type Direction = 'Ingress' | 'Egress';
+export type Direction = 'Ingress' | 'Egress';
 
-export function policyModel(
-  view: PolicyView,
-  { nodeName, family, podBridge }: Pick<ProxyConfig, 'nodeName' | 'family' | 'podBridge'>,
-): PolicyModel {
+interface ModelOptions extends Pick<PolicyModel, 'family' | 'podBridge'> {
+  readonly nodeName: string;
+}
+
+/** Computes the allowed connections of the pods of one node, in one family. */
+export function policyModel(view: PolicyView, { nodeName, family, podBridge }: ModelOptions): PolicyModel {
   if (view.policies.length === 0) return { family, hasPolicies: false, podRange: [], pods: [] };
   const resolver = new PeerResolver(view, family);
-  const compiled = view.policies
-    .toSorted((a, b) => (titleOf(a) < titleOf(b) ? -1 : 1))
-    .map((policy) => ({ policy, selects: compileSelector(policy.spec.podSelector) }));
-  const byNamespace = Map.groupBy(compiled, ({ policy }) => policy.metadata.namespace ?? '');
+  const sorted = view.policies.toSorted((a, b) => (titleOf(a) < titleOf(b) ? -1 : 1));
+  const policiesOf = indexPolicies(sorted);
   const sets = { Ingress: new Map<string, PolicySet>(), Egress: new Map<string, PolicySet>() };
   const setOf = (pod: PolicyPod, direction: Direction): PolicySet | undefined => {
-    const policies = (byNamespace.get(pod.namespace) ?? [])
-      .filter(({ policy, selects }) => restricts(policy, direction) && selects(pod.labels))
-      .map(({ policy }) => policy);
+    const policies = policiesOf(pod, direction);
     if (policies.length === 0) return undefined;
     const key = `${policies.map(titleOf).join(' ')} ${direction === 'Ingress' ? namedPortsOf(policies, pod) : ''}`;
     if (!sets[direction].has(key)) {
@@ -83,13 +87,26 @@ export function policyModel(
   };
 }
 
+/** Returns a function that finds the policies which restrict a pod in one direction, in their given order. */
+export function indexPolicies(
+  policies: readonly NetworkPolicy[],
+): (pod: PolicyPod, direction: Direction) => NetworkPolicy[] {
+  const compiled = policies.map((policy) => ({ policy, selects: compileSelector(policy.spec.podSelector) }));
+  const byNamespace = Map.groupBy(compiled, ({ policy }) => policy.metadata.namespace ?? '');
+  return (pod, direction) =>
+    (byNamespace.get(pod.namespace) ?? [])
+      .filter(({ policy, selects }) => restricts(policy, direction) && selects(pod.labels))
+      .map(({ policy }) => policy);
+}
+
 /** Returns no range if the addresses of pods show that an add-on, such as Calico, ignores the podCIDRs of nodes. */
 function ownPodRange({ podCidr = '', pods }: PolicyView, nodeName: string, family: IpFamily): AddressSet {
   const range = cidrAddresses(podCidr, family) ?? [];
   return pods.every(({ node, address }) => (node === nodeName) === hasAddress(range, address)) ? range : [];
 }
 
-function allowedTraffic(
+/** Resolves the rules of a policy for a pod that it selects. */
+export function allowedTraffic(
   policy: NetworkPolicy,
   direction: Direction,
   pod: PolicyPod,

@@ -1,6 +1,5 @@
 import type { Container, NetworkPolicy, Pod } from '@wherry/api';
-import { addressesIn, type IpFamily } from '../family.ts';
-import { addressToNumber } from './address-set.ts';
+import { addressOfFamily, type IpFamily } from './address-set.ts';
 import { isValidPort, toPortProtocol } from './policy-ports.ts';
 
 type Labels = Readonly<Record<string, string>>;
@@ -36,7 +35,7 @@ export interface PolicyPod {
  */
 export function toPolicyPod(pod: Pod, family: IpFamily): PolicyPod | undefined {
   const { metadata, spec, status } = pod;
-  const [address] = addressesIn(family, [...(status?.podIPs ?? []).map(({ ip }) => ip), status?.podIP]);
+  const address = podAddress(pod, family);
   if (address === undefined || spec?.hostNetwork === true) return undefined;
   // The address of a pod that has ended can already belong to another pod.
   if (status?.phase === 'Succeeded' || status?.phase === 'Failed') return undefined;
@@ -44,10 +43,15 @@ export function toPolicyPod(pod: Pod, family: IpFamily): PolicyPod | undefined {
     namespace: metadata.namespace ?? '',
     name: metadata.name ?? '',
     labels: metadata.labels ?? {},
-    address: addressToNumber(address),
+    address,
     node: spec?.nodeName ?? '',
     ports: namedPorts(servingContainers(pod)),
   };
+}
+
+/** Returns the address of a pod in a family. A pod in the host network has that of its node. */
+export function podAddress({ status }: Pod, family: IpFamily): bigint | undefined {
+  return addressOfFamily(family, [...(status?.podIPs ?? []).map(({ ip }) => ip), status?.podIP]);
 }
 
 /**

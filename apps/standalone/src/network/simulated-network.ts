@@ -13,6 +13,7 @@ import {
 import { Informer, type Clock, type RestClient } from '@wherry/client';
 import type { TraceConnection } from '@wherry/client/trace';
 import { sliceIndexers } from '@wherry/kube-proxy/model';
+import { isBetweenPodAndItsNode } from '@wherry/network-policy';
 import type { Network, NetworkFailure, Socket } from '@wherry/shell';
 import { addressIn } from '../nodes/families.ts';
 import { advertisedAddress, isInSimulatedRange } from '../nodes/simulated-addresses.ts';
@@ -182,8 +183,8 @@ export class SimulatedNetwork {
     const stopped = [source, target].find((one) => one?.owner.node.running === false);
     if (stopped !== undefined) return `the node ${stopped.owner.node.name} is stopped`;
     const policies = this.informers.policies.store.list();
-    const isFromOwnNode = source?.owner.pod.spec.hostNetwork && source.owner.node === target?.owner.node;
-    if (policies.length === 0 || packet.from === packet.to || isFromOwnNode) return undefined;
+    const isWithOwnNode = source && target && isBetweenPodAndItsNode(source.owner.pod, target.owner.pod);
+    if (policies.length === 0 || packet.from === packet.to || isWithOwnNode) return undefined;
     if (this.#policies === undefined) {
       // A script can connect before the status of its pod has the address.
       const pods = [...this.#sandboxes].map(([podIP, [sandbox]]) => ({ ...sandbox!.owner.pod, status: { podIP } }));

@@ -1,4 +1,5 @@
 import type { KubeObject } from '@wherry/apimachinery';
+import type { Reason } from './reasons.ts';
 import { sentence, titleOf } from './wording.ts';
 
 export interface ObjectRef {
@@ -14,7 +15,7 @@ export interface AffectedObject extends ObjectRef {
 
 export interface Explanation {
   /** Name of the cause for programs, such as `Crash`. */
-  readonly reason: string;
+  readonly reason: Reason;
   /** One or two sentences. */
   readonly cause: string;
   readonly evidence: readonly string[];
@@ -63,7 +64,7 @@ export function faultOf(object: KubeObject, explanation: Omit<Fault, 'object'>):
 }
 
 /** Returns a note whose sentence begins with the title of the object. */
-export function noteOn(object: KubeObject, reason: string, text: string, repair: string): Fault {
+export function noteOn(object: KubeObject, reason: Reason, text: string, repair: string): Fault {
   const cause = `${titleOf(object)} ${sentence(text)}`;
   return faultOf(object, { level: 'note', reason, part: text, cause, evidence: [], repair });
 }

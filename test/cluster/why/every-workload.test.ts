@@ -3,7 +3,7 @@ import type { Pod } from '@wherry/api';
 import { isPodReady } from '@wherry/api/pod-logic';
 import { describe, expect, test } from 'vitest';
 import { workload } from './objects.ts';
-import { podFaults } from './repairs/pod-faults.ts';
+import { podFaults, type PodFault } from './repairs/pod-faults.ts';
 import { findRepair, problemsOf, runRepair } from './repairs/run-repair.ts';
 import { startSimulated } from './simulated-cluster.ts';
 
@@ -18,7 +18,9 @@ const kinds = [
   'CronJob',
 ];
 
-describe.for(Object.entries(podFaults))('%s', ([name, { before = [], edit = '', except, options, ...parts }]) => {
+const faults = Object.entries<PodFault>(podFaults);
+
+describe.for(faults)('%s', ([name, { before = [], edit = '', except, options, ...parts }]) => {
   test.for(kinds.filter((kind) => !except?.test(kind)))('is repaired in a %s', async (kind) => {
     await using cluster = await startSimulated('10s', options);
     const { commands } = cluster;

@@ -3,6 +3,7 @@ import type { Node, NodeSelectorRequirement, Pod, PodAffinity, PodAffinityTerm }
 import { claimKeysOfPod } from '@wherry/api/pod-logic';
 import { formatLabelSelector, matchesLabelSelector } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
+import type { Reason } from '../reasons.ts';
 import { listNames } from '../wording.ts';
 import { describeCandidates } from './claims.ts';
 
@@ -29,7 +30,7 @@ export function describeNodeAffinity(pod: Pod, nodes: readonly Node[]): string {
 }
 
 /** Returns the sentences that name the labels or ports of a rule which depends on other pods or on volumes. */
-export function describeRule(view: ClusterView, pod: Pod, reason: string): string[] {
+export function describeRule(view: ClusterView, pod: Pod, reason: Reason): string[] {
   const { affinity, topologySpreadConstraints = [], containers } = pod.spec;
   if (reason === 'HostPort')
     return [

@@ -3,27 +3,52 @@ import { imageBuildCommand, ownImageName } from '@wherry/api/pod-logic';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
+import type { Reason } from '../reasons.ts';
 import { commandOn, isObjectName, kubectl, note } from '../repairs/commands.ts';
 import { editPodsCommands, patchPodsCommands, setPodsCommands } from '../repairs/pod-templates.ts';
 import { titleOf } from '../wording.ts';
 import { containersOf } from './pod-state.ts';
 
-/** The first pattern that matches the state of a container gives the reason and the words. */
-const problems: readonly (readonly [pattern: RegExp, reason: string, words: string])[] = [
-  [/^InvalidImageName/, 'InvalidImageName', 'is not a valid name of an image'],
-  [/^ImageInspectError/, 'ImagePull', 'cannot be inspected by the runtime of the node'],
-  [/^ErrImageNeverPull/, 'ImageNotOnNode', 'is not on the node, and the pull policy Never forbids a pull'],
-  [/no match(ing manifest)? for/, 'ImagePull', 'is not built for the platform of the node'],
-  [/toomanyrequests|429/, 'ImagePull', 'cannot be pulled now, because the registry limits the number of pulls'],
-  [/does not exist or may require/, 'ImageNotFound', 'does not exist, or its registry requires a login'],
-  [/unauthorized|denied|no basic auth|401|403/i, 'RegistryLogin', 'cannot be pulled without a valid login'],
-  [
-    /refused|no such host|timeout|timed out|unreachable|misbehaving|x509|tls:/i,
-    'RegistryUnreachable',
-    'cannot be pulled, because the node cannot reach its registry',
-  ],
-  [/not found|unknown|404/i, 'ImageNotFound', 'does not exist in its registry'],
+interface PullProblem {
+  readonly pattern: RegExp;
+  readonly reason: Reason;
+  /** Continues a sentence whose subject is the image. */
+  readonly message: string;
+}
+
+/** The first pattern that matches the state of a container gives the reason and the message. */
+const problems: readonly PullProblem[] = [
+  { pattern: /^InvalidImageName/, reason: 'InvalidImageName', message: 'is not a valid name of an image' },
+  { pattern: /^ImageInspectError/, reason: 'ImagePull', message: 'cannot be inspected by the runtime of the node' },
+  {
+    pattern: /^ErrImageNeverPull/,
+    reason: 'ImageNotOnNode',
+    message: 'is not on the node, and the pull policy Never forbids a pull',
+  },
+  { pattern: /no match(ing manifest)? for/, reason: 'ImagePull', message: 'is not built for the platform of the node' },
+  {
+    pattern: /toomanyrequests|429/,
+    reason: 'ImagePull',
+    message: 'cannot be pulled now, because the registry limits the number of pulls',
+  },
+  {
+    pattern: /does not exist or may require/,
+    reason: 'ImageNotFound',
+    message: 'does not exist, or its registry requires a login',
+  },
+  {
+    pattern: /unauthorized|denied|no basic auth|401|403/i,
+    reason: 'RegistryLogin',
+    message: 'cannot be pulled without a valid login',
+  },
+  {
+    pattern: /refused|no such host|timeout|timed out|unreachable|misbehaving|x509|tls:/i,
+    reason: 'RegistryUnreachable',
+    message: 'cannot be pulled, because the node cannot reach its registry',
+  },
+  { pattern: /not found|unknown|404/i, reason: 'ImageNotFound', message: 'does not exist in its registry' },
 ];
+const otherProblem = { reason: 'ImagePull', message: 'cannot be pulled' } as const;
 const waitingReasons = new Set([
   'ErrImagePull',
   'ImagePullBackOff',
@@ -31,18 +56,18 @@ const waitingReasons = new Set([
   'InvalidImageName',
   'ImageInspectError',
 ]);
-const ownImageWords = 'is not on the node, and images under wherry/ are never pulled';
+const ownImageMessage = 'is not on the node, and images under wherry/ are never pulled';
 
 export function* checkImages(view: ClusterView, pod: Pod): Iterable<Fault> {
   for (const { container, status } of containersOf(pod)) {
-    const { reason: state = '', message = '' } = status.state?.waiting ?? {};
+    const { reason: state = '', message: stateMessage = '' } = status.state?.waiting ?? {};
     if (!waitingReasons.has(state)) continue;
     const { name, image = '' } = container;
     // Older kubelets have the registry's answer only in the event.
     const event = view.lastEvent(pod, 'Failed', (one) => one.message?.includes(`pull image "${image}"`) === true);
-    const detail = event?.message ?? message;
+    const detail = event?.message ?? stateMessage;
     const searched = `${state} ${detail.replaceAll(image, '')}`;
-    const [, reason = 'ImagePull', words = 'cannot be pulled'] = problems.find(([one]) => one.test(searched)) ?? [];
+    const { reason, message } = problems.find(({ pattern }) => pattern.test(searched)) ?? otherProblem;
     const top = view.topOf(pod);
     const isOwn = reason === 'ImageNotOnNode' && ownImageName(image) !== undefined;
     const build = imageBuildCommand(image);
@@ -52,7 +77,7 @@ export function* checkImages(view: ClusterView, pod: Pod): Iterable<Fault> {
     yield faultOf(pod, {
       reason,
       part: isLost ? `${name} ${pod.spec.nodeName}` : name,
-      cause: `Container ${name} of ${titleOf(top)} cannot start: the image ${image} ${isOwn ? ownImageWords : words}.`,
+      cause: `Container ${name} of ${titleOf(top)} cannot start: the image ${image} ${isOwn ? ownImageMessage : message}.`,
       evidence: [`${state}: ${detail}`, ...(/Login|NotFound/.test(reason) ? describePullSecrets(view, pod) : [])],
       repair: isLost ? restore : change,
     });

@@ -11,6 +11,7 @@ import {
   type KubeObject,
 } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
+import type { Reason } from '../reasons.ts';
 import { commandOn, kubectl, note } from '../repairs/commands.ts';
 import { editPodsCommands, patchPodsCommands, setPodsCommands } from '../repairs/pod-templates.ts';
 import { sentence, similarName, suggestion } from '../wording.ts';
@@ -18,8 +19,8 @@ import { describeNodeAffinity, describeRule } from './affinity.ts';
 
 /** A rule of the scheduler, and the nodes that it excludes. */
 export interface Exclusion {
-  readonly reason: string;
-  readonly words: string;
+  readonly reason: Reason;
+  readonly message: string;
   readonly repair: string;
   readonly nodes: readonly Node[];
   /** Whether the end of other pods can make a node fit. */
@@ -29,47 +30,68 @@ export interface Exclusion {
 type Amounts = Map<string, number>;
 type Rule = (view: ClusterView, pod: Pod, nodes: readonly Node[]) => Exclusion[];
 
+interface ReportedRule extends Pick<Exclusion, 'reason' | 'message'> {
+  readonly pattern: RegExp;
+  /** The edit that the repair asks for. */
+  readonly change: string;
+}
+
 /** Rules that only the scheduler's message reveals, by a part of this message. */
-const reportedRules: readonly (readonly [pattern: RegExp, reason: string, words: string, change: string])[] = [
-  [/free ports/, 'HostPort', 'another pod uses its host port', 'remove or change hostPort'],
-  [
-    /anti-affinity/,
-    'PodAntiAffinity',
-    'anti-affinity keeps it away from the pods that run there',
-    'make the anti-affinity preferred instead of required',
-  ],
-  [/pod affinity rules/, 'PodAffinity', 'its affinity requires a pod that does not run there', 'correct podAffinity'],
-  [
-    /topology spread/,
-    'TopologySpread',
-    'its topology spread constraints are not met',
-    'correct topologyKey, or set whenUnsatisfiable to ScheduleAnyway',
-  ],
-  [/ReadWriteOncePod/, 'ClaimInUse', 'another pod uses its claim, which is ReadWriteOncePod', 'use another claim'],
-  [
-    /max volume count/,
-    'VolumeLimit',
-    'the CSI driver cannot attach more volumes there',
-    'use fewer volumes, unless you can add a node or move other pods with volumes',
-  ],
-  [
-    /CSI driver is not installed/,
-    'MissingDriver',
-    'the CSI driver of its volumes is not installed there',
-    'use a claim of another class, unless you can install the driver',
-  ],
-  [
-    /free storage/,
-    'NoStorageCapacity',
-    'the CSI driver has not enough free storage there',
-    'use a smaller claim, unless you can add storage',
-  ],
-  [
-    /volume|pvc/i,
-    'VolumeNode',
-    'its volumes are not available there',
-    'use a claim whose volume these nodes can reach',
-  ],
+const reportedRules: readonly ReportedRule[] = [
+  {
+    pattern: /free ports/,
+    reason: 'HostPort',
+    message: 'another pod uses its host port',
+    change: 'remove or change hostPort',
+  },
+  {
+    pattern: /anti-affinity/,
+    reason: 'PodAntiAffinity',
+    message: 'anti-affinity keeps it away from the pods that run there',
+    change: 'make the anti-affinity preferred instead of required',
+  },
+  {
+    pattern: /pod affinity rules/,
+    reason: 'PodAffinity',
+    message: 'its affinity requires a pod that does not run there',
+    change: 'correct podAffinity',
+  },
+  {
+    pattern: /topology spread/,
+    reason: 'TopologySpread',
+    message: 'its topology spread constraints are not met',
+    change: 'correct topologyKey, or set whenUnsatisfiable to ScheduleAnyway',
+  },
+  {
+    pattern: /ReadWriteOncePod/,
+    reason: 'ClaimInUse',
+    message: 'another pod uses its claim, which is ReadWriteOncePod',
+    change: 'use another claim',
+  },
+  {
+    pattern: /max volume count/,
+    reason: 'VolumeLimit',
+    message: 'the CSI driver cannot attach more volumes there',
+    change: 'use fewer volumes, unless you can add a node or move other pods with volumes',
+  },
+  {
+    pattern: /CSI driver is not installed/,
+    reason: 'MissingDriver',
+    message: 'the CSI driver of its volumes is not installed there',
+    change: 'use a claim of another class, unless you can install the driver',
+  },
+  {
+    pattern: /free storage/,
+    reason: 'NoStorageCapacity',
+    message: 'the CSI driver has not enough free storage there',
+    change: 'use a smaller claim, unless you can add storage',
+  },
+  {
+    pattern: /volume|pvc/i,
+    reason: 'VolumeNode',
+    message: 'its volumes are not available there',
+    change: 'use a claim whose volume these nodes can reach',
+  },
 ];
 
 /**
@@ -90,15 +112,15 @@ export function excludeNodes(view: ClusterView, pod: Pod): Exclusion[] {
 export function ruleOfMessage(
   view: ClusterView,
   pod: Pod,
-  message: string,
+  schedulerMessage: string,
   nodes: readonly Node[],
 ): Exclusion | undefined {
-  const [summary = ''] = message.split(' preemption: ');
-  const found = reportedRules.find(([pattern]) => pattern.test(summary));
+  const [summary = ''] = schedulerMessage.split(' preemption: ');
+  const found = reportedRules.find(({ pattern }) => pattern.test(summary));
   if (found === undefined) return undefined;
-  const [, reason, rule, change] = found;
-  const words = [rule, ...describeRule(view, pod, reason)].map(sentence).join(' ');
-  return { reason, words, repair: editPodsCommands(view.topOf(pod), change), nodes, isFreedByPods: true };
+  const { reason, change } = found;
+  const message = [found.message, ...describeRule(view, pod, reason)].map(sentence).join(' ');
+  return { reason, message, repair: editPodsCommands(view.topOf(pod), change), nodes, isFreedByPods: true };
 }
 
 function byLabels(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[] {
@@ -110,13 +132,13 @@ function byLabels(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[
     ([key, value]) => first.metadata.labels?.[key] !== value,
   );
   if (lacking.length === 0) {
-    const words = describeNodeAffinity(pod, nodes);
-    return [{ reason: 'NodeAffinity', words, repair: editPodsCommands(top, 'correct nodeAffinity'), nodes }];
+    const message = describeNodeAffinity(pod, nodes);
+    return [{ reason: 'NodeAffinity', message, repair: editPodsCommands(top, 'correct nodeAffinity'), nodes }];
   }
   const wanted = formatLabels(Object.fromEntries(lacking));
   const present = all.flatMap(({ metadata }) => Object.entries(metadata.labels ?? {}).map((pair) => pair.join('=')));
-  const words = `its nodeSelector requires the label ${wanted}.${suggestion(wanted, present)}`;
-  return [{ reason: 'NodeSelector', words, repair: selectorCommands(top, pod, nodes, present), nodes }];
+  const message = `its nodeSelector requires the label ${wanted}.${suggestion(wanted, present)}`;
+  return [{ reason: 'NodeSelector', message, repair: selectorCommands(top, pod, nodes, present), nodes }];
 }
 
 /** Corrects a typing error, or adds labels to a node. Other pods may depend on the labels that a node has. */
@@ -157,23 +179,23 @@ function byTaints(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[
       : [];
   });
   // The taint of control planes is intended, so any other one is the better explanation.
-  const isIntended = ({ words }: Exclusion): number => Number(words.includes('node-role.kubernetes.io/'));
+  const isIntended = ({ message }: Exclusion): number => Number(message.includes('node-role.kubernetes.io/'));
   return found.toSorted((a, b) => isIntended(b) - isIntended(a));
 }
 
 function explainTaint(top: KubeObject, node: Node, { key, value, effect }: Taint): Omit<Exclusion, 'nodes'> {
   const { name } = node.metadata;
   if (key === 'node.kubernetes.io/unschedulable')
-    return { reason: 'Cordoned', words: 'the node is cordoned', repair: kubectl(undefined, 'uncordon', name) };
+    return { reason: 'Cordoned', message: 'the node is cordoned', repair: kubectl(undefined, 'uncordon', name) };
   if (key === 'node.kubernetes.io/not-ready' || key === 'node.kubernetes.io/unreachable')
-    return { reason: 'NodeNotReady', words: 'the node is not ready', repair: commandOn('describe', node) };
-  const words = `it does not tolerate the taint ${key}${value ? `=${value}` : ''}:${effect}`;
+    return { reason: 'NodeNotReady', message: 'the node is not ready', repair: commandOn('describe', node) };
+  const message = `it does not tolerate the taint ${key}${value ? `=${value}` : ''}:${effect}`;
   // Kubernetes sets these taints for a problem of the node, which a toleration would only hide.
-  if (key.startsWith('node.kubernetes.io/')) return { reason: 'Taint', words, repair: commandOn('describe', node) };
+  if (key.startsWith('node.kubernetes.io/')) return { reason: 'Taint', message, repair: commandOn('describe', node) };
   const tolerate = patchPodsCommands(top, `add a toleration for ${key}`, (spec) => {
     spec.tolerations = [...(spec.tolerations ?? []), { key, value, effect }];
   });
-  return { reason: 'Taint', words, repair: `${note('If the pods may run on nodes with this taint:')}\n${tolerate}` };
+  return { reason: 'Taint', message, repair: `${note('If the pods may run on nodes with this taint:')}\n${tolerate}` };
 }
 
 function byResources(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[] {
@@ -191,7 +213,7 @@ function byResources(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusi
       name,
       nodes.reduce((most, node) => Math.max(most, freeOf(node)), 0),
     );
-    const words =
+    const message =
       name === 'pods'
         ? 'the node runs as many pods as it may'
         : `it requests ${formatAmount(name, wanted)} ${name}, and at most ${free} is free`;
@@ -200,7 +222,7 @@ function byResources(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusi
       largest !== undefined && !name.includes('/')
         ? setPodsCommands(top, 'resources', ['-c', largest, `--requests=${name}=AMOUNT`])
         : editPodsCommands(top, name === 'pods' ? 'ask for fewer pods, unless you add a node' : `request less ${name}`);
-    return { reason: 'InsufficientResources', words, repair, nodes, isFreedByPods: true };
+    return { reason: 'InsufficientResources', message, repair, nodes, isFreedByPods: true };
   });
 }
 

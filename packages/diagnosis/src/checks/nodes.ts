@@ -3,12 +3,12 @@ import { getCondition } from '@wherry/api/pod-logic';
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
+import { nodeConditionReasons } from '../reasons.ts';
 import { adviceCommands, irreversible, kubectl } from '../repairs/commands.ts';
 import { countOf, sentence, titleOf } from '../wording.ts';
 
 /** A new node is not ready until its network is set up. */
 const joinMs = 120_000;
-const problemConditions = ['MemoryPressure', 'DiskPressure', 'PIDPressure', 'NetworkUnavailable'];
 
 export function* checkNodes(view: ClusterView): Iterable<Fault> {
   for (const node of view.list('Node')) {
@@ -17,10 +17,11 @@ export function* checkNodes(view: ClusterView): Iterable<Fault> {
       continue;
     }
     for (const { type, status, message, lastTransitionTime } of node.status?.conditions ?? []) {
-      if (status !== 'True' || !problemConditions.includes(type)) continue;
+      const reason = nodeConditionReasons.find((one) => one === type);
+      if (status !== 'True' || reason === undefined) continue;
       if (type === 'NetworkUnavailable' && view.ageMs(node.metadata.creationTimestamp) < joinMs) continue;
       yield faultOf(node, {
-        reason: type,
+        reason,
         cause: `${titleOf(node)} takes no new pods, because it has the condition ${type}: ${sentence(message)}`,
         evidence: [`The condition began ${humanDuration(view.ageMs(lastTransitionTime))} ago.`],
         repair: adviceCommands(node, 'Correct this on the host'),

@@ -8,10 +8,13 @@ import { editPodsCommands, podSpecOf } from '../repairs/pod-templates.ts';
 import { Allowance, wantedPods } from '../repairs/quotas.ts';
 import { addResourcesCommands } from '../repairs/resources.ts';
 import { sentence, titleOf } from '../wording.ts';
-import { failingWebhookName, findWebhook, webhookRepair } from '../network/extensions.ts';
+import { failingWebhookName, findWebhook, webhookRepair, type Webhook } from '../network/extensions.ts';
 import { isMakingRoom } from './pod-state.ts';
 
 export type PodOwner = ReplicaSet | ReplicationController | StatefulSet | DaemonSet | Job;
+
+/** The cause continues the sentence "... cannot create pods, because". */
+type Refusal = Omit<Explanation, 'evidence'>;
 
 /** Explains why the apiserver refuses the pods of a controller. */
 export function* checkPodCreation(view: ClusterView): Iterable<Observation> {
@@ -21,16 +24,7 @@ export function* checkPodCreation(view: ClusterView): Iterable<Observation> {
     const webhook = webhookName === undefined ? undefined : findWebhook(view, webhookName);
     if (webhook !== undefined) yield symptomOf(owner, webhook.configuration);
     const found =
-      webhookName === undefined
-        ? explainRefusal(view, owner, message)
-        : {
-            reason: 'WebhookFails',
-            cause: `the apiserver cannot call the webhook ${webhookName}.`,
-            repair:
-              webhook && isFailedCallConfirmed(owner, webhookName)
-                ? `# Check the server of the webhook. To admit the requests unchecked instead:\n${webhookRepair(webhook)}`
-                : kubectl(undefined, 'get', 'validatingwebhookconfigurations,mutatingwebhookconfigurations'),
-          };
+      webhookName === undefined ? explainRefusal(view, owner, message) : explainFailedCall(owner, webhookName, webhook);
     if (found === undefined) continue;
     const cause = `${titleOf(top)} cannot create pods, because ${found.cause}`;
     const evidence = [`The apiserver answers: ${message}`];
@@ -58,6 +52,14 @@ export function refusedOwners(view: ClusterView): { owner: PodOwner; message: st
   });
 }
 
+function explainFailedCall(owner: PodOwner, name: string, webhook: Webhook | undefined): Refusal {
+  const repair =
+    webhook && isFailedCallConfirmed(owner, name)
+      ? `# Check the server of the webhook. To admit the requests unchecked instead:\n${webhookRepair(webhook)}`
+      : kubectl(undefined, 'get', 'validatingwebhookconfigurations,mutatingwebhookconfigurations');
+  return { reason: 'WebhookFails', cause: `the apiserver cannot call the webhook ${name}.`, repair };
+}
+
 /**
  * A tenant can write events, and errors quote its text. So only the start of a controller's condition is a reason to
  * weaken a webhook for the whole cluster.
@@ -73,11 +75,7 @@ function replicaFailureOf({ status }: PodOwner) {
   return getCondition<{ type: string; message?: string | undefined }>(status?.conditions, 'ReplicaFailure');
 }
 
-function explainRefusal(
-  view: ClusterView,
-  owner: PodOwner,
-  message: string,
-): Omit<Explanation, 'evidence'> | undefined {
+function explainRefusal(view: ClusterView, owner: PodOwner, message: string): Refusal | undefined {
   const top = view.topOf(owner);
   const { namespace } = top.metadata;
   const exceeded = /exceeded quota: ([^,]+), requested: (\S+), used/.exec(message);
@@ -118,7 +116,7 @@ function explainRefusal(
 }
 
 /** @param requested amounts in the form `pods=1,requests.cpu=2` */
-function explainQuota(view: ClusterView, owner: PodOwner, name: string, requested: string) {
+function explainQuota(view: ClusterView, owner: PodOwner, name: string, requested: string): Refusal | undefined {
   const { namespace } = owner.metadata;
   const quota = view.get('ResourceQuota', name, namespace);
   const { hard = {}, used = {} } = quota?.status ?? {};

@@ -4,6 +4,7 @@ import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, noteOn, symptomOf, type Fault, type Observation } from '../finding.ts';
 import { logEvidence, logOf } from '../logs.ts';
+import { podEventReasons } from '../reasons.ts';
 import { commandOn } from '../repairs/commands.ts';
 import { editPodsCommands, patchPodsCommands, podSpecOf } from '../repairs/pod-templates.ts';
 import { listNames, namesOf, sentence, titleOf } from '../wording.ts';
@@ -105,14 +106,14 @@ function* checkStart(view: ClusterView, pod: Pod): Iterable<Fault> {
   if (waitedMs < setUpMs) return;
   const containers = containersOf(pod);
   const isCreating = containers.every(({ status }) => status.state?.waiting !== undefined);
-  const reasons = isCreating ? ['FailedMount', 'FailedCreatePodSandBox'] : [];
-  const event = reasons.map((reason) => view.lastEvent(pod, reason)).find((found) => found !== undefined);
+  const reason = isCreating ? podEventReasons.find((one) => view.lastEvent(pod, one)) : undefined;
+  const event = reason && view.lastEvent(pod, reason);
   if (event === undefined && waitedMs < startMs) return;
   const running = containers.filter(({ isInit, status }) => isInit && status.state?.running && !status.ready);
   const waitsFor = running.map(({ status }) => `init container ${status.name}`);
   const why = event?.message ?? (waitsFor.length > 0 ? `it waits for ${listNames(waitsFor)}` : ready?.message);
   yield faultOf(pod, {
-    reason: event?.reason ?? 'NotReady',
+    reason: reason ?? 'NotReady',
     isLastResort: true,
     cause: `${titleOf(pod)} has not been ready for ${humanDuration(waitedMs)}: ${sentence(why ?? 'its node reports nothing')}`,
     evidence: [

@@ -139,12 +139,12 @@ function* checkCoverage(view: ClusterView, set: DaemonSet): Iterable<Fault> {
   const { name, namespace, uid = '' } = set.metadata;
   const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'DaemonSet', name, uid, controller: true }];
   const rule = excludeNodes(view, { metadata: { name, namespace, ownerReferences }, spec: podSpecOf(set) }).findLast(
-    ({ reason, words }) => {
+    ({ reason, message }) => {
       return reason === 'Taint'
-        ? !words.includes('node.kubernetes.io/') && (wanted === 0 || !words.includes('node-role.'))
+        ? !message.includes('node.kubernetes.io/') && (wanted === 0 || !message.includes('node-role.'))
         : wanted === 0 && /Selector|Affinity/.test(reason);
     },
   );
   if (rule)
-    yield noteOn(set, rule.reason, `has no pod on ${listNames(namesOf(rule.nodes))}: ${rule.words}`, rule.repair);
+    yield noteOn(set, rule.reason, `has no pod on ${listNames(namesOf(rule.nodes))}: ${rule.message}`, rule.repair);
 }

@@ -110,13 +110,13 @@ function* explainNoNode(view: ClusterView, pod: Pod, message: string): Iterable<
   }
   const all = others.length > 0 && otherRule ? [...exclusions, otherRule] : exclusions;
   const summary = message.replace(/\.? (no new claims to deallocate, )?preemption: .*/s, '');
-  const why = last?.words ?? (view.hasList('Node') ? 'the cluster has no nodes' : summary);
+  const why = last?.message ?? (view.hasList('Node') ? 'the cluster has no nodes' : summary);
   yield faultOf(pod, {
     reason: last?.reason ?? 'Unschedulable',
     isLastResort: last === undefined || last.reason === 'VolumeNode',
     cause: `No node can run ${titleOf(top)}: ${sentence(why)}`,
     evidence: [
-      ...all.map((one) => `${listNames(namesOf(one.nodes))}: ${sentence(one.words)}`),
+      ...all.map((one) => `${listNames(namesOf(one.nodes))}: ${sentence(one.message)}`),
       `The scheduler reports: ${sentence(summary)}`,
       ...(last?.reason === 'InsufficientResources' ? describePriorities(view, pod) : []),
     ],

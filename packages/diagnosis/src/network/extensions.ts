@@ -2,7 +2,7 @@ import type { APIService, MutatingWebhookConfiguration, ValidatingWebhookConfigu
 import { getCondition } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
-import { faultOf, symptomOf, type Observation } from '../finding.ts';
+import { faultOf, symptomOf, type Explanation, type Observation } from '../finding.ts';
 import { commandOn, replaceCommand } from '../repairs/commands.ts';
 import { afterSaving } from '../repairs/recreate.ts';
 import { sentence, titleOf } from '../wording.ts';
@@ -78,7 +78,7 @@ function* checkApi(view: ClusterView, api: APIService): Iterable<Observation> {
   if (!isUnavailable(api) || api.spec?.service === undefined) return;
   const { message, lastTransitionTime } = getCondition(api.status?.conditions, 'Available') ?? {};
   const subject = `The API ${api.spec.group}/${api.spec.version} is unavailable, so no namespace can be deleted`;
-  const found = {
+  const found: Omit<Explanation, 'cause'> = {
     reason: 'ApiUnavailable',
     evidence: [`The condition Available of ${titleOf(api)} is False: ${sentence(message)}`],
     repair: `# Repair the server of this API. If it was removed on purpose:\n${afterSaving(api, commandOn('delete', api))}`,
@@ -92,7 +92,7 @@ function* checkService(
   view: ClusterView,
   object: KubeObject,
   { name = '', namespace }: { readonly name?: string | undefined; readonly namespace?: string | undefined },
-  { subject, ...found }: { reason: string; subject: string; evidence: string[]; repair: string },
+  { subject, ...found }: Omit<Explanation, 'cause'> & { readonly subject: string },
 ): Iterable<Observation> {
   const service = view.get('Service', name, namespace);
   if (service !== undefined) yield symptomOf(object, service);

@@ -86,7 +86,7 @@ function explainNoListener(
 
 function explainRefusal(route: Route, { path }: Parent, gateway: Gateway, listeners: readonly Listener[]): Fault {
   const { kind, metadata } = route;
-  const subject = { reason: 'RouteNotAllowed', part: path };
+  const subject = { reason: 'RouteNotAllowed', part: path } as const;
   const listener = listeners.find((one) => allowsKind(one, route));
   if (listener === undefined)
     return faultOf(route, {

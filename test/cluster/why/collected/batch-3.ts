@@ -30,48 +30,261 @@ import {
   type Collected,
 } from './parts.ts';
 
-// biome-ignore format: one row for each set-up
 export const batch3: readonly Collected[] = [
-  ['a pod that outgrows its limit', /more memory/, pod('p', { container: { resources: { limits: { memory: '30Mi' } } }, behaviour: { memory: '1Gi' } })],
-  ['an undefined variable', /REGION/, crashes(0, 'the variable REGION is undefined')],
-  ['a repository that is not public', /web:9.*login/, pullFails('insufficient_scope: access denied')],
-  ['a misspelled command in an init container', /crul/, web({ pod: { initContainers: [container('get', shell('echo sh: crul: not found; exit 127'))] } })],
-  ['a Job without its database', /ledger:4000/, job('check', { behaviour: { exit: { code: 1 }, log: ['no connection to ledger:4000', 'giving up'] } }, { backoffLimit: 1 })],
-  ['a label that no node has', /pool=import/, pod('p', { pod: { nodeSelector: { pool: 'import' } } })],
-  ['a device that no node has', /example.com\/gpu/, app({ resources: { limits: { 'example.com/gpu': '1' } } })],
-  ['a readiness command that fails', /readiness probe/, pod('p', { container: { readinessProbe: { exec: { command: ['false'] } } } })],
-  ['a Job with an unknown host', /nowhere.example/, job('get', { behaviour: { exit: { code: 6 }, log: ['Could not resolve host: nowhere.example'] } })],
-  ['a misspelled host in a running server', /picturs/, ...server('pictures'), app({}, { log: ["Failed to resolve 'picturs'", 'GET / 500'] })],
-  ['a class with a wrong version', /local-path-2 does not/, claim('data', { storageClassName: 'local-path-2' }), web(withClaim('data'))],
-  ['an unknown class of an Ingress', /edge does not exist/, ...server('web'), ingress('web', 80)],
-  ['no egress at all', /closed blocks DNS/, web(), policy('closed', { policyTypes: ['Egress'] })],
-  ['a selector with the next version', /version=2.*version=1/, pod('p'), 'label pod p version=1', service('p', 'p', 80, { selector: { app: 'p', version: '2' } })],
-  ['a liveness probe beside the server', /8080.*80/, app({ ...ports(80), livenessProbe: { httpGet: { port: 8080 } } }, { listen: [80] })],
-  ['a quota that requires a CPU limit', /requires limits.cpu/, 'create quota team --hard=limits.cpu=2', web()],
-  ['a quota for two of three replicas', /allows 200m/, 'create quota team --hard=cpu=200m', app({ resources: { requests: { cpu: '100m' } } }, {}, { replicas: 3 })],
-  ['a volume without its ConfigMap', /files does not exist/, web(withVolume({ configMap: { name: 'files' } }))],
-  ['a database with an unknown class', /flash does not exist/, workload('StatefulSet', 'db', {}, { volumeClaimTemplates: [claim('data', { storageClassName: 'flash' })] })],
-  ['a role without the verb list', /list.*pods/, 'create role reader --verb=get --resource=pods', 'create rolebinding reader --role=reader --serviceaccount=shop:default', app({}, { log: [forbidden('pods')] })],
-  ['five replicas that avoid each other', /anti-affinity/, web(withPodAffinity('podAntiAffinity', 'web'), { replicas: 5 })],
-  ['a password without its Secret', /Secret db does not exist/, app({ env: [{ name: 'A', valueFrom: { secretKeyRef: { name: 'db', key: 'a' } } }] })],
-  ['a policy that admits only the servers', /NetworkPolicy inner/, ...server('api'), app(shell('while true; do wget -T 5 http://api:80; done'), { log: ['download timed out'] }), policy('inner', { podSelector: ofApp('api'), ingress: [{ from: [{ podSelector: ofApp('api') }] }] })],
-  ['an autoscaler for pods with only a memory request', /no cpu request/, app({ resources: { requests: { memory: '8Mi' } } }), autoscaler()],
-  ['a Secret that exists but is not mounted', /Secret.*web-keys/, 'create secret generic web-keys --from-literal=a=b', crashes(1, 'the settings are incomplete')],
-  ['a capital letter in a command', /Server: not found/, crashes(127, 'sh: Server: not found')],
-  ['a tag that was never built', /does not exist/, pullFails('not found')],
-  ['too much of both resources', /requests 64 cpu/, app({ resources: { requests: { cpu: '64', memory: '512Gi' } } })],
-  ['a selector with another key', /name=web.*app=web/, web(), service('web', 'web', 80, { selector: { name: 'web' } })],
-  ['two volumes with wrong names', /^(?=[^]*web-settings)[^]*extras/, 'create configmap web', web({ pod: { volumes: ['web-settings', 'extras'].map((name) => ({ name, configMap: { name } })) }, container: { volumeMounts: ['web-settings', 'extras'].map((name) => ({ name, mountPath: `/${name}` })) } })],
-  ['three variables without their Secret', /Secret db does not/, app({ env: ['a', 'b', 'c'].map((key) => ({ name: key, valueFrom: { secretKeyRef: { name: 'db', key } } })) })],
-  ['two probes on a wrong port', /probe uses port 8080/, app({ ...ports(80), livenessProbe: { httpGet: { port: 8080 } }, readinessProbe: { httpGet: { port: 8080 } } }, { listen: [80] })],
-  ['a class of another cloud', /premium does not/, claim('data', { storageClassName: 'premium' }), pod('p', withClaim('data'))],
-  ['an exception for monitoring only', /only from pods with app=monitor/, ...server('api'), web(), policy('closed', { policyTypes: ['Ingress', 'Egress'] }), policy('open', { podSelector: ofApp('api'), ingress: [{ from: [{ podSelector: ofApp('monitor') }] }] })],
-  ['a binding for another account', /RoleBinding reader/, 'create role reader --verb=get --resource=configmaps', 'create rolebinding reader --role=reader --serviceaccount=shop:other', app({}, { log: [forbidden('pods')] })],
-  ['an init container without its database', /no Service store/, initWaits('until nslookup store.shop.svc.cluster.local; do echo waiting; done', 'waiting')],
-  ['affinity to one of two devices', /card=a or b/, web(withNodeAffinity('example.com/card', 'In', 'a', 'b'))],
-  ['a metric that nobody serves', /orders/, web(), autoscaler({ metrics: [{ type: 'Pods', pods: { metric: { name: 'orders' }, target: { type: 'AverageValue', averageValue: '5' } } }] })],
-  ['an outside DNS server with the right domain', /dnsPolicy/, ...server('users'), web({ container: shell('while true; do curl http://users; done'), pod: { dnsPolicy: 'None', dnsConfig: { nameservers: ['192.0.2.1'], searches: ['shop.svc.cluster.local'] } }, behaviour: { log: ['Could not resolve host: users'] } })],
-  ['an update with a wrong probe', /port 9090/, app(ports(80), { listen: [80] }), 'patch deployment/web -p {"spec":{"template":{"spec":{"containers":[{"name":"app","readinessProbe":{"httpGet":{"port":9090}}}]}}}}'],
-  ['a webhook whose Service is missing', /default\/guard does not/, webhook, workload('StatefulSet', 'db')],
-  ['a budget without unavailable pods', /allows no eviction/, web({}, { replicas: 2 }), budget('web', { maxUnavailable: 0 })],
+  {
+    name: 'a pod that outgrows its limit',
+    cause: /more memory/,
+    steps: [pod('p', { container: { resources: { limits: { memory: '30Mi' } } }, behaviour: { memory: '1Gi' } })],
+  },
+  { name: 'an undefined variable', cause: /REGION/, steps: [crashes(0, 'the variable REGION is undefined')] },
+  {
+    name: 'a repository that is not public',
+    cause: /web:9.*login/,
+    steps: [pullFails('insufficient_scope: access denied')],
+  },
+  {
+    name: 'a misspelled command in an init container',
+    cause: /crul/,
+    steps: [web({ pod: { initContainers: [container('get', shell('echo sh: crul: not found; exit 127'))] } })],
+  },
+  {
+    name: 'a Job without its database',
+    cause: /ledger:4000/,
+    steps: [
+      job(
+        'check',
+        { behaviour: { exit: { code: 1 }, log: ['no connection to ledger:4000', 'giving up'] } },
+        { backoffLimit: 1 },
+      ),
+    ],
+  },
+  {
+    name: 'a label that no node has',
+    cause: /pool=import/,
+    steps: [pod('p', { pod: { nodeSelector: { pool: 'import' } } })],
+  },
+  {
+    name: 'a device that no node has',
+    cause: /example.com\/gpu/,
+    steps: [app({ resources: { limits: { 'example.com/gpu': '1' } } })],
+  },
+  {
+    name: 'a readiness command that fails',
+    cause: /readiness probe/,
+    steps: [pod('p', { container: { readinessProbe: { exec: { command: ['false'] } } } })],
+  },
+  {
+    name: 'a Job with an unknown host',
+    cause: /nowhere.example/,
+    steps: [job('get', { behaviour: { exit: { code: 6 }, log: ['Could not resolve host: nowhere.example'] } })],
+  },
+  {
+    name: 'a misspelled host in a running server',
+    cause: /picturs/,
+    steps: [...server('pictures'), app({}, { log: ["Failed to resolve 'picturs'", 'GET / 500'] })],
+  },
+  {
+    name: 'a class with a wrong version',
+    cause: /local-path-2 does not/,
+    steps: [claim('data', { storageClassName: 'local-path-2' }), web(withClaim('data'))],
+  },
+  {
+    name: 'an unknown class of an Ingress',
+    cause: /edge does not exist/,
+    steps: [...server('web'), ingress('web', 80)],
+  },
+  {
+    name: 'no egress at all',
+    cause: /closed blocks DNS/,
+    steps: [web(), policy('closed', { policyTypes: ['Egress'] })],
+  },
+  {
+    name: 'a selector with the next version',
+    cause: /version=2.*version=1/,
+    steps: [pod('p'), 'label pod p version=1', service('p', 'p', 80, { selector: { app: 'p', version: '2' } })],
+  },
+  {
+    name: 'a liveness probe beside the server',
+    cause: /8080.*80/,
+    steps: [app({ ...ports(80), livenessProbe: { httpGet: { port: 8080 } } }, { listen: [80] })],
+  },
+  {
+    name: 'a quota that requires a CPU limit',
+    cause: /requires limits.cpu/,
+    steps: ['create quota team --hard=limits.cpu=2', web()],
+  },
+  {
+    name: 'a quota for two of three replicas',
+    cause: /allows 200m/,
+    steps: [
+      'create quota team --hard=cpu=200m',
+      app({ resources: { requests: { cpu: '100m' } } }, {}, { replicas: 3 }),
+    ],
+  },
+  {
+    name: 'a volume without its ConfigMap',
+    cause: /files does not exist/,
+    steps: [web(withVolume({ configMap: { name: 'files' } }))],
+  },
+  {
+    name: 'a database with an unknown class',
+    cause: /flash does not exist/,
+    steps: [
+      workload('StatefulSet', 'db', {}, { volumeClaimTemplates: [claim('data', { storageClassName: 'flash' })] }),
+    ],
+  },
+  {
+    name: 'a role without the verb list',
+    cause: /list.*pods/,
+    steps: [
+      'create role reader --verb=get --resource=pods',
+      'create rolebinding reader --role=reader --serviceaccount=shop:default',
+      app({}, { log: [forbidden('pods')] }),
+    ],
+  },
+  {
+    name: 'five replicas that avoid each other',
+    cause: /anti-affinity/,
+    steps: [web(withPodAffinity('podAntiAffinity', 'web'), { replicas: 5 })],
+  },
+  {
+    name: 'a password without its Secret',
+    cause: /Secret db does not exist/,
+    steps: [app({ env: [{ name: 'A', valueFrom: { secretKeyRef: { name: 'db', key: 'a' } } }] })],
+  },
+  {
+    name: 'a policy that admits only the servers',
+    cause: /NetworkPolicy inner/,
+    steps: [
+      ...server('api'),
+      app(shell('while true; do wget -T 5 http://api:80; done'), { log: ['download timed out'] }),
+      policy('inner', { podSelector: ofApp('api'), ingress: [{ from: [{ podSelector: ofApp('api') }] }] }),
+    ],
+  },
+  {
+    name: 'an autoscaler for pods with only a memory request',
+    cause: /no cpu request/,
+    steps: [app({ resources: { requests: { memory: '8Mi' } } }), autoscaler()],
+  },
+  {
+    name: 'a Secret that exists but is not mounted',
+    cause: /Secret.*web-keys/,
+    steps: ['create secret generic web-keys --from-literal=a=b', crashes(1, 'the settings are incomplete')],
+  },
+  { name: 'a capital letter in a command', cause: /Server: not found/, steps: [crashes(127, 'sh: Server: not found')] },
+  { name: 'a tag that was never built', cause: /does not exist/, steps: [pullFails('not found')] },
+  {
+    name: 'too much of both resources',
+    cause: /requests 64 cpu/,
+    steps: [app({ resources: { requests: { cpu: '64', memory: '512Gi' } } })],
+  },
+  {
+    name: 'a selector with another key',
+    cause: /name=web.*app=web/,
+    steps: [web(), service('web', 'web', 80, { selector: { name: 'web' } })],
+  },
+  {
+    name: 'two volumes with wrong names',
+    cause: /^(?=[^]*web-settings)[^]*extras/,
+    steps: [
+      'create configmap web',
+      web({
+        pod: { volumes: ['web-settings', 'extras'].map((name) => ({ name, configMap: { name } })) },
+        container: { volumeMounts: ['web-settings', 'extras'].map((name) => ({ name, mountPath: `/${name}` })) },
+      }),
+    ],
+  },
+  {
+    name: 'three variables without their Secret',
+    cause: /Secret db does not/,
+    steps: [
+      app({ env: ['a', 'b', 'c'].map((key) => ({ name: key, valueFrom: { secretKeyRef: { name: 'db', key } } })) }),
+    ],
+  },
+  {
+    name: 'two probes on a wrong port',
+    cause: /probe uses port 8080/,
+    steps: [
+      app(
+        { ...ports(80), livenessProbe: { httpGet: { port: 8080 } }, readinessProbe: { httpGet: { port: 8080 } } },
+        { listen: [80] },
+      ),
+    ],
+  },
+  {
+    name: 'a class of another cloud',
+    cause: /premium does not/,
+    steps: [claim('data', { storageClassName: 'premium' }), pod('p', withClaim('data'))],
+  },
+  {
+    name: 'an exception for monitoring only',
+    cause: /only from pods with app=monitor/,
+    steps: [
+      ...server('api'),
+      web(),
+      policy('closed', { policyTypes: ['Ingress', 'Egress'] }),
+      policy('open', { podSelector: ofApp('api'), ingress: [{ from: [{ podSelector: ofApp('monitor') }] }] }),
+    ],
+  },
+  {
+    name: 'a binding for another account',
+    cause: /RoleBinding reader/,
+    steps: [
+      'create role reader --verb=get --resource=configmaps',
+      'create rolebinding reader --role=reader --serviceaccount=shop:other',
+      app({}, { log: [forbidden('pods')] }),
+    ],
+  },
+  {
+    name: 'an init container without its database',
+    cause: /no Service store/,
+    steps: [initWaits('until nslookup store.shop.svc.cluster.local; do echo waiting; done', 'waiting')],
+  },
+  {
+    name: 'affinity to one of two devices',
+    cause: /card=a or b/,
+    steps: [web(withNodeAffinity('example.com/card', 'In', 'a', 'b'))],
+  },
+  {
+    name: 'a metric that nobody serves',
+    cause: /orders/,
+    steps: [
+      web(),
+      autoscaler({
+        metrics: [
+          { type: 'Pods', pods: { metric: { name: 'orders' }, target: { type: 'AverageValue', averageValue: '5' } } },
+        ],
+      }),
+    ],
+  },
+  {
+    name: 'an outside DNS server with the right domain',
+    cause: /dnsPolicy/,
+    steps: [
+      ...server('users'),
+      web({
+        container: shell('while true; do curl http://users; done'),
+        pod: { dnsPolicy: 'None', dnsConfig: { nameservers: ['192.0.2.1'], searches: ['shop.svc.cluster.local'] } },
+        behaviour: { log: ['Could not resolve host: users'] },
+      }),
+    ],
+  },
+  {
+    name: 'an update with a wrong probe',
+    cause: /port 9090/,
+    steps: [
+      app(ports(80), { listen: [80] }),
+      'patch deployment/web -p {"spec":{"template":{"spec":{"containers":[{"name":"app","readinessProbe":{"httpGet":{"port":9090}}}]}}}}',
+    ],
+  },
+  {
+    name: 'a webhook whose Service is missing',
+    cause: /default\/guard does not/,
+    steps: [webhook, workload('StatefulSet', 'db')],
+  },
+  {
+    name: 'a budget without unavailable pods',
+    cause: /allows no eviction/,
+    steps: [web({}, { replicas: 2 }), budget('web', { maxUnavailable: 0 })],
+  },
 ];

@@ -21,8 +21,8 @@ const missed = new Set([
   'a user name that ends in a line break',
 ]);
 
-describe.for(Object.entries({ batch1, batch2, batch3, batch4: Object.values(batch4) }))('%s', ([title, batch]) => {
-  test.for(batch)('%s', async ([name, cause, ...steps]) => {
+describe.for(Object.entries({ batch1, batch2, batch3, batch4 }))('%s', ([title, batch]) => {
+  test.for(batch)('$name', async ({ name, cause, steps }) => {
     await using cluster = await startSimulated('5s', { programs: title === 'batch4' });
     const { commands, clock } = cluster;
     await cluster.prepare(steps);

@@ -1,7 +1,14 @@
 import { container, deployment, object, service, shell, type Manifest, type PodParts } from '../objects.ts';
 
-/** A name, a pattern that only the true cause matches, and the objects and command lines that break the namespace shop. */
-export type Collected = readonly [name: string, cause: RegExp, ...steps: (Manifest | string)[]];
+export interface Collected {
+  readonly name: string;
+  /** The address of the public thread that describes the fault. */
+  readonly source?: string;
+  /** A pattern that only the true cause matches. */
+  readonly cause: RegExp;
+  /** The objects and command lines that break the namespace shop. */
+  readonly steps: readonly (Manifest | string)[];
+}
 
 export const app = (fields: object, behaviour: PodParts['behaviour'] = {}, spec: object = {}) =>
   deployment('web', { container: { command: undefined, ...fields }, behaviour }, spec);

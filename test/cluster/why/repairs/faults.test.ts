@@ -5,9 +5,9 @@ import { gatewayFaults } from './gateway-faults.ts';
 import { hostFaults } from './host-faults.ts';
 import { objectFaults } from './object-faults.ts';
 import { findRepair, problemsOf, runRepair } from './run-repair.ts';
-import type { Step } from './steps.ts';
+import type { Case, Step } from './steps.ts';
 
-const cases = [objectFaults, hostFaults, gatewayFaults].flatMap((table) => Object.entries(table));
+const cases = [objectFaults, hostFaults, gatewayFaults].flatMap((table) => Object.entries<Case>(table));
 
 test.for(cases)('%s is repaired', async ([name, { steps, options, ask, after = [], ...input }]) => {
   await using cluster = await startSimulated('10s', options);

@@ -2,7 +2,7 @@
 import { smallGatewayDefinitions } from '../../../harness/control-plane/gateway-definitions.ts';
 import { object, type Manifest } from '../objects.ts';
 import { api } from './pod-faults.ts';
-import { condition, hasCertificate, reports, type Case, type Step } from './steps.ts';
+import { condition, hasCertificate, reports, type Case, type FaultTable, type Step } from './steps.ts';
 
 const of = (kind: string, name: string, spec: object) => object('gateway.networking.k8s.io/v1', kind, name, { spec });
 const gatewayClass = (name: string) => of('GatewayClass', name, { controllerName: `example.com/${name}` });
@@ -37,28 +37,63 @@ const broken = (...steps: Step[]): Step[] => [
   ...steps,
 ];
 
-// biome-ignore format: one row for each fault
-export const gatewayFaults: Record<string, Case> = {
+export const gatewayFaults = {
   MissingGateway: { steps: broken(route({ parentRefs: [{ name: 'mian' }] })) },
   'MissingGateway in this namespace': { steps: broken(...elsewhere('All')) },
-  'MissingGateway without parents': { steps: broken(route({ parentRefs: [] }), reports('httproutes', { parents: [] })), words: { NAME: 'main' }, after: [accepted('True')] },
+  'MissingGateway without parents': {
+    steps: broken(route({ parentRefs: [] }), reports('httproutes', { parents: [] })),
+    placeholders: { NAME: 'main' },
+    after: [accepted('True')],
+  },
   MissingListener: { steps: broken(route({ parentRefs: [{ name: 'main', sectionName: 'wbe' }] })) },
   RouteNotAllowed: { steps: broken(gateway({ protocol: 'TCP' })), edit: 's/TCP/HTTP/' },
-  'RouteNotAllowed from this namespace': { steps: broken(...elsewhere('Same'), route({ parentRefs: [{ name: 'main', namespace: 'edge' }] })), edit: 's/Same/All/' },
-  HostnameMismatch: { steps: broken(gateway({ hostname: '*.example.com' }), route({ hostnames: ['example.com'] })), words: { NAME: 'shop' } },
+  'RouteNotAllowed from this namespace': {
+    steps: broken(...elsewhere('Same'), route({ parentRefs: [{ name: 'main', namespace: 'edge' }] })),
+    edit: 's/Same/All/',
+  },
+  HostnameMismatch: {
+    steps: broken(gateway({ hostname: '*.example.com' }), route({ hostnames: ['example.com'] })),
+    placeholders: { NAME: 'shop' },
+  },
   'MissingService of a route': { steps: broken(route({}, { name: 'apj' })) },
   'ServicePort of a route': { steps: broken(route({}, { port: 8080 })) },
-  'ServicePort of a route, without any port': { steps: broken(object('v1', 'Service', 'bare', { spec: { clusterIP: 'None', selector: { app: 'api' } } }), route({}, { name: 'bare' })), edit: String.raw`s/^spec:/&\n  ports: [{port: 80}]/` },
+  'ServicePort of a route, without any port': {
+    steps: broken(
+      object('v1', 'Service', 'bare', { spec: { clusterIP: 'None', selector: { app: 'api' } } }),
+      route({}, { name: 'bare' }),
+    ),
+    edit: String.raw`s/^spec:/&\n  ports: [{port: 80}]/`,
+  },
   MissingReferenceGrant: { steps: broken(route({}, { name: 'kubernetes', namespace: 'default', port: 443 })) },
-  'MissingReferenceGrant for a certificate': { steps: broken('create secret generic tls -n default', secure({ name: 'tls', namespace: 'default' })) },
+  'MissingReferenceGrant for a certificate': {
+    steps: broken('create secret generic tls -n default', secure({ name: 'tls', namespace: 'default' })),
+  },
   'MissingSecret of a Gateway': { steps: broken(hasCertificate, secure({ name: 'tls' })) },
-  'MissingSecret of a Gateway, with an invalid name': { steps: broken('create secret generic tls', secure({ name: 'My_Tls' })), edit: 's/My_Tls/tls/' },
+  'MissingSecret of a Gateway, with an invalid name': {
+    steps: broken('create secret generic tls', secure({ name: 'My_Tls' })),
+    edit: 's/My_Tls/tls/',
+  },
   NoGatewayController: { steps: broken(gateway({}, 'egde')) },
-  'NoGatewayController for the class': { steps: broken(gatewayClass('other'), gateway({}, 'other')), words: { CLASS: 'edge' } },
+  'NoGatewayController for the class': {
+    steps: broken(gatewayClass('other'), gateway({}, 'other')),
+    placeholders: { CLASS: 'edge' },
+  },
   'NoGatewayController that runs': { steps: broken(programmed('Unknown')), after: [programmed('True')] },
   GatewayRefused: { steps: broken(programmed('False')), after: [programmed('True')] },
-  ListenerRefused: { steps: broken(reports('gateways', { listeners: [{ name: 'web', ...condition('Accepted', 'False') }] })), edit: 's/port: 80/port: 8000/', after: ['wait gateway/main --for=jsonpath={.spec.listeners[0].port}=8000', reports('gateways', { listeners: [] })] },
-  RouteRefused: { steps: broken(route({}, { weight: -1 }), accepted('False')), edit: 's/weight: -1/weight: 1/', after: ['wait httproute/shop --for=jsonpath={.spec.rules[0].backendRefs[0].weight}=1', accepted('True')] },
+  ListenerRefused: {
+    steps: broken(reports('gateways', { listeners: [{ name: 'web', ...condition('Accepted', 'False') }] })),
+    edit: 's/port: 80/port: 8000/',
+    after: ['wait gateway/main --for=jsonpath={.spec.listeners[0].port}=8000', reports('gateways', { listeners: [] })],
+  },
+  RouteRefused: {
+    steps: broken(route({}, { weight: -1 }), accepted('False')),
+    edit: 's/weight: -1/weight: 1/',
+    after: ['wait httproute/shop --for=jsonpath={.spec.rules[0].backendRefs[0].weight}=1', accepted('True')],
+  },
   RouteNotServed: { steps: broken(reports('httproutes', { parents: [] })), after: [accepted('True')] },
-  ConditionFalse: { steps: broken(of('TLSRoute', 'db', {}), reports('tlsroutes', condition('Ready', 'False'))), ask: 'tlsroute/db', after: [reports('tlsroutes', condition('Ready', 'True'))] },
-};
+  ConditionFalse: {
+    steps: broken(of('TLSRoute', 'db', {}), reports('tlsroutes', condition('Ready', 'False'))),
+    ask: 'tlsroute/db',
+    after: [reports('tlsroutes', condition('Ready', 'True'))],
+  },
+} satisfies FaultTable<Case>;

@@ -14,6 +14,7 @@ import {
   type Action,
   type Case,
   type Step,
+  type FaultTable,
 } from './steps.ts';
 
 const driver = 'disk.example.com';
@@ -62,36 +63,119 @@ const notCreated = {
   state: { waiting: { reason: 'CreateContainerError', message: 'invalid workingDir' } },
 };
 
-// biome-ignore format: one row for each fault
-export const hostFaults: Record<string, Case> = {
+export const hostFaults = {
   NodeLost: { steps: [web({}, { replicas: 2 }), stops('node-0')], ask: '-A' },
-  'NodeLost with a volume': { steps: [...attachable, user('web', 'node-0'), attaches, inUse, stops('node-0')], ask: '-A', after: [passes('60s'), isDetached, thenRepairs('NodeLost')] },
+  'NodeLost with a volume': {
+    steps: [...attachable, user('web', 'node-0'), attaches, inUse, stops('node-0')],
+    ask: '-A',
+    after: [passes('60s'), isDetached, thenRepairs('NodeLost')],
+  },
   NodeNotReady: stalled([reports('node/node-1', condition('Ready', 'False'))], { ask: '-A' }),
   MemoryPressure: nodeHas('MemoryPressure'),
   DiskPressure: nodeHas('DiskPressure'),
   PIDPressure: nodeHas('PIDPressure'),
   NetworkUnavailable: nodeHas('NetworkUnavailable'),
-  'Taint of Kubernetes': { steps: ['taint nodes --all node.kubernetes.io/out-of-service:NoSchedule', web()], after: ['taint nodes --all node.kubernetes.io/out-of-service-'] },
+  'Taint of Kubernetes': {
+    steps: ['taint nodes --all node.kubernetes.io/out-of-service:NoSchedule', web()],
+    after: ['taint nodes --all node.kubernetes.io/out-of-service-'],
+  },
   Unschedulable: { options: { nodes: 0 }, steps: [web()], after: [({ nodes }) => nodes.add(['new'])] },
-  'NoScheduler at all': { options: { scheduler: false }, steps: [pod('web')], after: [inShell(`echo '${JSON.stringify(object('v1', 'Binding', 'web', { target: { name: 'node-0' } }))}' | kubectl create -n shop -f -`)] },
+  'NoScheduler at all': {
+    options: { scheduler: false },
+    steps: [pod('web')],
+    after: [
+      inShell(
+        `echo '${JSON.stringify(object('v1', 'Binding', 'web', { target: { name: 'node-0' } }))}' | kubectl create -n shop -f -`,
+      ),
+    ],
+  },
   StuckTerminating: { ...stalled([bound, 'delete pod web --wait=false']), after: [] },
   'NotReady without a report': stalled([bound, passes('10m')]),
   FailedMount: stalled([bound, warning('FailedMount', 'mount.nfs: access denied')]),
   FailedCreatePodSandBox: stalled([bound, warning('FailedCreatePodSandBox', 'no IP addresses available')]),
-  ContainerNotCreated: stalled([web({ container: { workingDir: 'srv' }, pod: onNode('node-1') }), reports('pods', { containerStatuses: [notCreated] })], { edit: 's,Dir: srv,Dir: /srv,' }),
+  ContainerNotCreated: stalled(
+    [
+      web({ container: { workingDir: 'srv' }, pod: onNode('node-1') }),
+      reports('pods', { containerStatuses: [notCreated] }),
+    ],
+    { edit: 's,Dir: srv,Dir: /srv,' },
+  ),
 
-  MissingDriver: stalled([...disk('data'), user('web', 'node-1'), warning('FailedMount', `driver name ${driver} not found in the list of registered CSI drivers`)]),
+  MissingDriver: stalled([
+    ...disk('data'),
+    user('web', 'node-1'),
+    warning('FailedMount', `driver name ${driver} not found in the list of registered CSI drivers`),
+  ]),
   NoAttacher: stalled([...attachable, user('web', 'node-1')], { after: [attaches] }),
-  FailedAttachVolume: stalled([...attachable, user('web', 'node-1'), reports('volumeattachments', { attachError: { message: 'no such disk' } })], { after: [attaches] }),
-  MultiAttach: stalled([...attachable, claim('spare'), user('first', 'node-0'), attaches, web({ ...mountsClaim, pod: { ...mountsClaim.pod, ...onNode('node-1') } })], { edit: 's/claimName: data/claimName: spare/' }),
-  'MultiAttach between replicas': stalled([...attachable, 'cordon node-1', web(mountsClaim), passes('5s'), attaches, 'uncordon node-1', 'cordon node-0', 'scale deployment/web --replicas=2', passes('5s'), 'uncordon node-0'], { edit: 's/^  replicas: 2/  replicas: 1/; /^    rollingUpdate:/,+2d; s/type: RollingUpdate/type: Recreate/' }),
-  'MultiAttach without another pod': stalled([...attachable, user('first', 'node-0'), attaches, inUse, 'delete pod first --force', user('web', 'node-1')], { words: { NODE: 'node-0' }, after: [passes('20s'), isDetached, attaches] }),
-  'MissingDriver on all nodes': otherClaim(storage('CSIDriver', driver, { spec: { preventPodSchedulingIfMissing: true } }), ...disk('data')),
-  VolumeLimit: otherClaim('delete node node-1', registered({ allocatable: { count: 1 } }), ...disk('logs'), ...disk('data'), pod('first', withClaim('logs'))),
-  NoStorageCapacity: otherClaim(storage('CSIDriver', driver, { spec: { storageCapacity: true } }), csiClass({ volumeBindingMode: 'WaitForFirstConsumer' }), claim('data', { storageClassName: 'csi' })),
-  VolumeNode: otherClaim(...disk('data', { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'rack', operator: 'Exists' }] }] } } })),
-  'ClaimInUse with ReadWriteOncePod': otherClaim(...disk('data', {}, { accessModes: ['ReadWriteOncePod'] }), user('first', 'node-0')),
-  NoProvisioner: { steps: [csiClass(), claim('data', { storageClassName: 'csi' }), web(mountsClaim)], edit: 's/Name: csi/Name: local-path/' },
-  ProvisioningFailed: { steps: [claim('data', { volumeMode: 'Block' }), 'annotate pvc data volume.kubernetes.io/selected-node=node-0'], edit: 's/Block/Filesystem/', after: [web(mountsClaim)] },
-  VolumeLost: { steps: [...disk('data'), 'delete pv data --wait=false', 'patch pv data -p {"metadata":{"finalizers":null}}'], after: disk('data') },
-};
+  FailedAttachVolume: stalled(
+    [...attachable, user('web', 'node-1'), reports('volumeattachments', { attachError: { message: 'no such disk' } })],
+    { after: [attaches] },
+  ),
+  MultiAttach: stalled(
+    [
+      ...attachable,
+      claim('spare'),
+      user('first', 'node-0'),
+      attaches,
+      web({ ...mountsClaim, pod: { ...mountsClaim.pod, ...onNode('node-1') } }),
+    ],
+    { edit: 's/claimName: data/claimName: spare/' },
+  ),
+  'MultiAttach between replicas': stalled(
+    [
+      ...attachable,
+      'cordon node-1',
+      web(mountsClaim),
+      passes('5s'),
+      attaches,
+      'uncordon node-1',
+      'cordon node-0',
+      'scale deployment/web --replicas=2',
+      passes('5s'),
+      'uncordon node-0',
+    ],
+    { edit: 's/^  replicas: 2/  replicas: 1/; /^    rollingUpdate:/,+2d; s/type: RollingUpdate/type: Recreate/' },
+  ),
+  'MultiAttach without another pod': stalled(
+    [...attachable, user('first', 'node-0'), attaches, inUse, 'delete pod first --force', user('web', 'node-1')],
+    { placeholders: { NODE: 'node-0' }, after: [passes('20s'), isDetached, attaches] },
+  ),
+  'MissingDriver on all nodes': otherClaim(
+    storage('CSIDriver', driver, { spec: { preventPodSchedulingIfMissing: true } }),
+    ...disk('data'),
+  ),
+  VolumeLimit: otherClaim(
+    'delete node node-1',
+    registered({ allocatable: { count: 1 } }),
+    ...disk('logs'),
+    ...disk('data'),
+    pod('first', withClaim('logs')),
+  ),
+  NoStorageCapacity: otherClaim(
+    storage('CSIDriver', driver, { spec: { storageCapacity: true } }),
+    csiClass({ volumeBindingMode: 'WaitForFirstConsumer' }),
+    claim('data', { storageClassName: 'csi' }),
+  ),
+  VolumeNode: otherClaim(
+    ...disk('data', {
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'rack', operator: 'Exists' }] }] } },
+    }),
+  ),
+  'ClaimInUse with ReadWriteOncePod': otherClaim(
+    ...disk('data', {}, { accessModes: ['ReadWriteOncePod'] }),
+    user('first', 'node-0'),
+  ),
+  NoProvisioner: {
+    steps: [csiClass(), claim('data', { storageClassName: 'csi' }), web(mountsClaim)],
+    edit: 's/Name: csi/Name: local-path/',
+  },
+  ProvisioningFailed: {
+    steps: [claim('data', { volumeMode: 'Block' }), 'annotate pvc data volume.kubernetes.io/selected-node=node-0'],
+    edit: 's/Block/Filesystem/',
+    after: [web(mountsClaim)],
+  },
+  VolumeLost: {
+    steps: [...disk('data'), 'delete pv data --wait=false', 'patch pv data -p {"metadata":{"finalizers":null}}'],
+    after: disk('data'),
+  },
+} satisfies FaultTable<Case>;

@@ -18,9 +18,9 @@ import {
 } from '../objects.ts';
 import { busybox } from '../collected/parts.ts';
 import type { ClusterOptions } from '@wherry/standalone';
-import { privateRegistry } from './steps.ts';
+import { privateRegistry, type FaultTable } from './steps.ts';
 
-interface Broken extends PodParts {
+export interface PodFault extends PodParts {
   /** Objects and command lines that come before the workload. */
   readonly before?: readonly (Manifest | string)[];
   /** The script for sed that stands in for the user, if the repair asks for an edit. */
@@ -45,12 +45,17 @@ const hostPort = { ports: [{ containerPort: 80, hostPort: 7001 }] };
 /** The apiserver refuses such a pod, so no object is left to examine. */
 const refused = { except: /^Pod$/ };
 
-// biome-ignore format: one row for each fault
-export const podFaults: Record<string, Broken> = {
+export const podFaults = {
   Crash: { container: shell('exit 3'), edit: 's/exit 3/sleep 9999/' },
-  'Crash without a variable': { behaviour: { withoutEnv: { STAGE: { exit: { code: 1 }, log: ['STAGE is not set'] } } } },
+  'Crash without a variable': {
+    behaviour: { withoutEnv: { STAGE: { exit: { code: 1 }, log: ['STAGE is not set'] } } },
+  },
   EndsAtOnce: { container: shell('exit 0'), edit: 's/exit 0/sleep 9999/', except: /Job/ },
-  StartError: { container: { image: 'bad:1' }, behaviour: { images: { 'bad:1': { exit: { code: 128, reason: 'StartError' } } } }, edit: 's/image: bad/image: good/' },
+  StartError: {
+    container: { image: 'bad:1' },
+    behaviour: { images: { 'bad:1': { exit: { code: 128, reason: 'StartError' } } } },
+    edit: 's/image: bad/image: good/',
+  },
   OutOfMemory: { container: { resources: { limits: { memory: '16Mi' } } }, behaviour: { memory: '20Mi' } },
   InvalidImageName: { container: { image: 'A:1:2' }, edit: 's/image: A:1:2/image: a/' },
   ImageNotFound: pulls('not found'),
@@ -58,27 +63,58 @@ export const podFaults: Record<string, Broken> = {
   RegistryUnreachable: pulls('no such host'),
   ImagePull: pulls('no match for platform in manifest'),
   RegistryLogin: { container: { image: 'private:1', imagePullPolicy: 'Always' }, options: privateRegistry('registry') },
-  'Crash of a postStart hook': { ...busybox('sleep 9999', { lifecycle: { postStart: { exec: { command: ['false'] } } } }), options: { programs: true }, edit: 's/"false"/"true"/' },
-  RunsAsRoot: { container: { securityContext: { runAsNonRoot: true, runAsUser: 0 } }, edit: 's/runAsUser: 0/runAsUser: 7/' },
-  ProbePort: { container: { ...serves, readinessProbe: { httpGet: { port: 81 } } }, behaviour: { listen: [8080], exit: { code: 0, afterMs: 1e9 } } },
+  'Crash of a postStart hook': {
+    ...busybox('sleep 9999', { lifecycle: { postStart: { exec: { command: ['false'] } } } }),
+    options: { programs: true },
+    edit: 's/"false"/"true"/',
+  },
+  RunsAsRoot: {
+    container: { securityContext: { runAsNonRoot: true, runAsUser: 0 } },
+    edit: 's/runAsUser: 0/runAsUser: 7/',
+  },
+  ProbePort: {
+    container: { ...serves, readinessProbe: { httpGet: { port: 81 } } },
+    behaviour: { listen: [8080], exit: { code: 0, afterMs: 1e9 } },
+  },
   'ProbePort with an unknown name': { container: { ...serves, livenessProbe: { httpGet: { port: 'www' } } } },
-  'ProbeFails without its program': { ...busybox('sleep 9999', { startupProbe: { exec: { command: ['chek'] } } }), options: { programs: true }, edit: 's/chek/date/' },
+  'ProbeFails without its program': {
+    ...busybox('sleep 9999', { startupProbe: { exec: { command: ['chek'] } } }),
+    options: { programs: true },
+    edit: 's/chek/date/',
+  },
   ProbeFails: { container: { readinessProbe: { exec: { command: ['false'] } } }, edit: 's/"false"/"true"/' },
-  NotReady: { pod: { initContainers: [container('first', shell('echo cannot connect; sleep 7777'))] }, edit: 's/7777/0/' },
+  NotReady: {
+    pod: { initContainers: [container('first', shell('echo cannot connect; sleep 7777'))] },
+    edit: 's/7777/0/',
+  },
   MissingSecret: withVolume({ secret: { secretName: 'login' } }),
   'MissingConfigMap by a typing error': { ...withVolume({ configMap: { name: 'setings' } }), before: [settings] },
   MissingKey: { container: key('size'), before: [settings] },
   'MissingKey by a typing error': { container: key('color'), before: [settings] },
   MissingClaim: { ...withClaim('data'), before: ['delete node node-1'] },
   'MissingClaim by a typing error': { ...withClaim('dtaa'), before: ['delete node node-1', claim('data')] },
-  MissingStorageClass: { ...withClaim('data'), before: ['delete node node-1', claim('data', { storageClassName: 'absent' })] },
+  MissingStorageClass: {
+    ...withClaim('data'),
+    before: ['delete node node-1', claim('data', { storageClassName: 'absent' })],
+  },
   NodeSelector: { pod: { nodeSelector: { disk: 'ssd' } } },
   'NodeSelector by a typing error': { pod: { nodeSelector: { 'kubernetes.io/os': 'linus' } } },
   NodeAffinity: { ...withNodeAffinity('kubernetes.io/os', 'In', 'plan9'), edit: 's/plan9/linux/' },
   PodAffinity: { ...withPodAffinity('podAffinity', 'absent', 'kubernetes.io/os'), before: api, edit: 's/absent/api/' },
-  PodAntiAffinity: { ...withPodAffinity('podAntiAffinity', 'api', 'kubernetes.io/os'), before: api, edit: 's/app: api/app: other/' },
-  TopologySpread: { pod: { topologySpreadConstraints: [{ maxSkew: 1, topologyKey: 'rack', whenUnsatisfiable: 'DoNotSchedule' }] }, edit: 's/DoNotSchedule/ScheduleAnyway/' },
-  HostPort: { container: hostPort, before: [workload('DaemonSet', 'other', { container: hostPort })], edit: 's/Port: 7001/Port: 7002/' },
+  PodAntiAffinity: {
+    ...withPodAffinity('podAntiAffinity', 'api', 'kubernetes.io/os'),
+    before: api,
+    edit: 's/app: api/app: other/',
+  },
+  TopologySpread: {
+    pod: { topologySpreadConstraints: [{ maxSkew: 1, topologyKey: 'rack', whenUnsatisfiable: 'DoNotSchedule' }] },
+    edit: 's/DoNotSchedule/ScheduleAnyway/',
+  },
+  HostPort: {
+    container: hostPort,
+    before: [workload('DaemonSet', 'other', { container: hostPort })],
+    edit: 's/Port: 7001/Port: 7002/',
+  },
   Taint: { before: ['taint nodes --all team=ml:NoSchedule'] },
   Cordoned: { before: ['cordon node-0 node-1'], except: /DaemonSet/ },
   InsufficientResources: { container: { resources: { requests: { cpu: '640' } } } },
@@ -88,12 +124,27 @@ export const podFaults: Record<string, Broken> = {
   QuotaExceeded: { ...refused, before: ['create quota team --hard=pods=0'] },
   QuotaNeedsResources: { ...refused, before: ['create quota team --hard=limits.cpu=90m'] },
   MissingServiceAccount: { ...refused, pod: { serviceAccountName: 'robot' } },
-  PodSecurity: { ...refused, pod: { hostPID: true }, before: ['label namespace shop pod-security.kubernetes.io/enforce=baseline'], edit: '/hostPID: true/d' },
+  PodSecurity: {
+    ...refused,
+    pod: { hostPID: true },
+    before: ['label namespace shop pod-security.kubernetes.io/enforce=baseline'],
+    edit: '/hostPID: true/d',
+  },
   PodRefused: { ...refused, pod: { priorityClassName: 'absent' }, edit: '/priorityClassName: absent/d' },
-  LimitRange: { ...refused, container: { resources: { limits: { memory: '1Gi' } } }, before: [object('v1', 'LimitRange', 'small', { spec: { limits: [{ type: 'Container', max: { memory: '64Mi' } }] } })], edit: 's/1Gi/64Mi/' },
+  LimitRange: {
+    ...refused,
+    container: { resources: { limits: { memory: '1Gi' } } },
+    before: [
+      object('v1', 'LimitRange', 'small', { spec: { limits: [{ type: 'Container', max: { memory: '64Mi' } }] } }),
+    ],
+    edit: 's/1Gi/64Mi/',
+  },
   MissingService: { container: calls('http://apj'), before: api, edit: 's,//apj,//api,' },
   ServicePort: { container: calls('http://api:8080'), before: api, edit: 's/api:8080/api:80/' },
   DnsPolicy: { container: calls('http://api'), pod: { dnsPolicy: 'Default' }, before: api },
-  IngressBlocked: { container: calls('http://api'), before: [...api, policy('closed', { ingress: [{ from: [{ ipBlock: { cidr: '192.0.2.0/24' } }] }] })] },
+  IngressBlocked: {
+    container: calls('http://api'),
+    before: [...api, policy('closed', { ingress: [{ from: [{ ipBlock: { cidr: '192.0.2.0/24' } }] }] })],
+  },
   DnsBlocked: { before: [policy('closed', { policyTypes: ['Egress'] })] },
-};
+} satisfies FaultTable<PodFault>;

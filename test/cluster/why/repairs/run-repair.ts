@@ -31,12 +31,12 @@ export function findRepair(commands: Commands, name: string, ask?: string): Prom
 export async function runRepair(
   commands: Commands,
   repair: string,
-  { edit = '', words }: Pick<Case, 'edit' | 'words'>,
+  { edit = '', placeholders }: Pick<Case, 'edit' | 'placeholders'>,
 ): Promise<void> {
   expect(/^# .*deletes/m.test(repair), repair).toBe(
     /^(?!#).*(kubectl (delete|replace)|"Replace"|finalizers)/m.test(repair),
   );
-  const filled = Object.entries({ IMAGE: image, 'KEY=VALUE': 'app=web', AMOUNT: '1', ...words })
+  const filled = Object.entries({ IMAGE: image, 'KEY=VALUE': 'app=web', AMOUNT: '1', ...placeholders })
     .reduce((text, [word, value]) => text.replaceAll(word, value), repair)
     .replace(/^# In (\S+\.yaml),.*/m, '$$KUBE_EDITOR $1')
     .replaceAll(/^# kubectl /gm, 'kubectl ');

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Reason } from '@wherry/diagnosis';
 import { createCa } from '@wherry/pki';
 import type { ClusterOptions } from '@wherry/standalone';
 import { object, type Manifest } from '../objects.ts';
@@ -9,7 +10,10 @@ export type Action = (cluster: Awaited<ReturnType<typeof startSimulated>>) => un
 /** An object to apply, a command line, or an action. */
 export type Step = Manifest | string | Action;
 
-/** A fault and the user's part in its repair. The first word of its name is the reason. */
+/** Faults by their names. A name is a reason, or begins with one: `Crash of a static pod`. */
+export type FaultTable<Fault> = Partial<Record<Reason | `${Reason} ${string}`, Fault>>;
+
+/** A fault and the user's part in its repair. */
 export interface Case {
   readonly steps: readonly Step[];
   readonly options?: ClusterOptions;
@@ -18,7 +22,7 @@ export interface Case {
   /** The script for sed that stands in for the editor. */
   readonly edit?: string;
   /** Values for the words in capitals. */
-  readonly words?: Readonly<Record<string, string>>;
+  readonly placeholders?: Readonly<Record<string, string>>;
   /** Steps after the commands: the work of a person, or of a program that the cluster does not run. */
   readonly after?: readonly Step[];
 }

@@ -1,3 +1,4 @@
+import type { Reason } from '@wherry/diagnosis';
 import { deployment, serves, type Manifest } from '../objects.ts';
 
 /** Something broken, in a namespace with the name of the set-up. */
@@ -8,7 +9,7 @@ export interface SetUp {
   readonly commands?: readonly (readonly string[])[];
   /** Arguments of `wherry why`. Default: the Deployment web. */
   readonly ask?: readonly string[];
-  readonly reason: string;
+  readonly reason: Reason;
   /** A part of the cause. */
   readonly cause: string;
   readonly needsNode?: boolean;

@@ -1,3 +1,4 @@
+// Run this file as a whole: tests need the daemon and the rules that earlier tests leave.
 import { networkPolicies, type Node, nodes, pods, type Service, serviceCidrs, type Taint } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Daemon } from '../harness/daemon.ts';

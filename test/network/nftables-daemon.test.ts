@@ -1,3 +1,4 @@
+// Run this file as a whole: tests need the rules that earlier tests leave.
 import { networkPolicies } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Daemon } from '../harness/daemon.ts';

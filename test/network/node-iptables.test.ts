@@ -1,3 +1,4 @@
+// Run this file as a whole: tests need the rules that earlier tests leave.
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import * as r from '@wherry/node-iptables';

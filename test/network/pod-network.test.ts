@@ -1,3 +1,4 @@
+// Run this file as a whole: tests need the network that earlier tests of their group leave.
 import { clusterRoleBindings, clusterRoles } from '@wherry/api';
 import { familyOf, joinHostPort } from '@wherry/basics';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';

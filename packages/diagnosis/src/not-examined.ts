@@ -21,10 +21,10 @@ export function describeNotExamined(snapshot: Snapshot, about?: ObjectRef): stri
   const pods = new Set([...view.list('Pod').filter(isAsked), ...services.flatMap((one) => podsOfService(view, one))]);
   const containers = listNames([...new Set([...pods].flatMap((pod) => unsimulatedContainers(view, pod)))]);
   const ports = listNames(services.flatMap((service) => unconfirmedPorts(view, service)));
-  return [
-    containers && `programs that are not simulated, or only in part: ${containers}`,
-    ports && `whether a program listens on the targetPort ${ports}`,
-  ].filter(Boolean);
+  const parts: string[] = [];
+  if (containers) parts.push(`programs that are not simulated, or only in part: ${containers}`);
+  if (ports) parts.push(`whether a program listens on the targetPort ${ports}`);
+  return parts;
 }
 
 /** Events expire, and only some logs are read, so both are searched. */

@@ -1,5 +1,5 @@
 import type { Pod } from '@wherry/api';
-import { getCondition, isPodReady, isPodTerminal } from '@wherry/api/pod-logic';
+import { getCondition, isNodeReady, isPodReady, isPodTerminal } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { ClusterView } from './cluster-view.ts';
 import { faultOf, type Fault } from './finding.ts';
@@ -16,9 +16,7 @@ export function* checkProgress(view: ClusterView): Iterable<Fault> {
     const state = stateOf(view, object);
     if (!state) continue;
     const pod = object.kind === 'Pod' ? (object as Pod) : undefined;
-    const logs = pod
-      ? containersOf(pod).flatMap(({ status }) => (status.ready ? [] : logOf(view, pod, status.name)))
-      : [];
+    const logs = pod ? logsOfUnreadyContainers(view, pod) : [];
     const warning = view.lastEvent(object);
     yield faultOf(object, {
       level: 'notReady',
@@ -32,7 +30,14 @@ export function* checkProgress(view: ClusterView): Iterable<Fault> {
   }
 }
 
-type Wait = string | false | undefined;
+function logsOfUnreadyContainers(view: ClusterView, pod: Pod): string[] {
+  return containersOf(pod)
+    .filter(({ status }) => !status.ready)
+    .flatMap(({ status }) => logOf(view, pod, status.name));
+}
+
+/** A part of a sentence, or undefined for an object that waits for nothing. */
+type Wait = string | undefined;
 
 /** Returns what an object of each kind waits for. The status of other kinds is read by convention. */
 const awaitedBy: { readonly [K in Kind]?: (object: Kinds[K], view: ClusterView) => Wait } = {
@@ -42,14 +47,14 @@ const awaitedBy: { readonly [K in Kind]?: (object: Kinds[K], view: ClusterView) 
   ReplicationController: awaitedByWorkload,
   StatefulSet: awaitedByWorkload,
   DaemonSet: awaitedByWorkload,
-  Job: ({ status }) => !status?.conditions?.some((one) => one.status === 'True') && 'its pods to finish',
-  Node: ({ status }) =>
-    getCondition(status?.conditions, 'Ready')?.status !== 'True' && 'its kubelet to report that it is ready',
-  PersistentVolumeClaim: ({ status }) =>
-    status?.phase !== 'Bound'
-      ? 'a volume. Many classes create one only when a pod uses the claim'
-      : status.conditions?.some(({ type }) => type.includes('Resiz')) && 'its volume to be resized',
-  Ingress: ({ status }) => !status?.loadBalancer?.ingress?.length && 'an ingress controller to give it an address',
+  Job: ({ status }) => (status?.conditions?.some((one) => one.status === 'True') ? undefined : 'its pods to finish'),
+  Node: (node) => (isNodeReady(node) ? undefined : 'its kubelet to report that it is ready'),
+  PersistentVolumeClaim: ({ status }) => {
+    if (status?.phase !== 'Bound') return 'a volume. Many classes create one only when a pod uses the claim';
+    return status.conditions?.some(({ type }) => type.includes('Resiz')) ? 'its volume to be resized' : undefined;
+  },
+  Ingress: ({ status }) =>
+    status?.loadBalancer?.ingress?.length ? undefined : 'an ingress controller to give it an address',
   Service: (service, view) => {
     if (
       hasSelector(service) &&
@@ -57,13 +62,12 @@ const awaitedBy: { readonly [K in Kind]?: (object: Kinds[K], view: ClusterView) 
       !podsOfService(view, service).some(isPodReady)
     )
       return 'a pod that is ready';
-    return (
-      service.spec.type === 'LoadBalancer' && !service.status?.loadBalancer?.ingress?.length && 'an external address'
-    );
+    if (service.spec.type !== 'LoadBalancer') return undefined;
+    return service.status?.loadBalancer?.ingress?.length ? undefined : 'an external address';
   },
   PodDisruptionBudget: ({ status }) => {
     const { currentHealthy = 0, desiredHealthy = 0, expectedPods = 0 } = status ?? {};
-    return currentHealthy < Math.min(desiredHealthy, expectedPods) && 'more pods that are ready';
+    return currentHealthy < Math.min(desiredHealthy, expectedPods) ? 'more pods that are ready' : undefined;
   },
 };
 
@@ -107,7 +111,7 @@ function awaitedByWorkload(workload: KubeObject): Wait {
   if (available < wanted) return `its pods, with ${available} of ${wanted} available`;
   if (workload.kind?.startsWith('Replica')) return undefined;
   const old = (status['replicas'] ?? wanted) - (status['updatedReplicas'] ?? status['updatedNumberScheduled'] ?? 0);
-  return old > 0 && `the replacement of ${countOf(old, 'old pod')}`;
+  return old > 0 ? `the replacement of ${countOf(old, 'old pod')}` : undefined;
 }
 
 const goodTypes =
@@ -124,9 +128,11 @@ function reportedState(object: KubeObject): Wait {
   const status = (object as { status?: Fields }).status ?? {};
   const conditions = [status, ...listOf(status['parents'])].flatMap((one) => listOf(one['conditions']));
   for (const one of conditions) {
-    const [type = '', value, message, reason] = ['type', 'status', 'message', 'reason'].map((key) => textOf(one[key]));
-    if (badTypes.test(type) ? value === 'True' : goodTypes.test(type) && value !== 'True')
-      return `is not ready. Its condition ${type} is ${value}${message || reason ? `: ${message || reason}` : ''}`;
+    const type = textOf(one['type']);
+    const value = textOf(one['status']);
+    const detail = textOf(one['message']) || textOf(one['reason']);
+    const isProblem = badTypes.test(type) ? value === 'True' : goodTypes.test(type) && value !== 'True';
+    if (isProblem) return `is not ready. Its condition ${type} is ${value}${detail ? `: ${detail}` : ''}`;
   }
   const phase = textOf(status['phase'] ?? status['state']);
   if (badPhases.test(phase) || status['ready'] === false)
@@ -136,5 +142,5 @@ function reportedState(object: KubeObject): Wait {
     seen.length > 0
       ? seen.every((one) => one < (object.metadata.generation ?? 0))
       : /^(HTTP|GRPC)Route$/.test(object.kind ?? '') && conditions.length === 0;
-  return isBehind && 'is not ready yet. It waits for its controller to see the last change';
+  return isBehind ? 'is not ready yet. It waits for its controller to see the last change' : undefined;
 }

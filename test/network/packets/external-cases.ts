@@ -30,14 +30,15 @@ async function expose(
   return { service, nodePort: atNodePort(service, cluster.plan.lan(1)), externalIP: at(external), balancer: at(ip) };
 }
 
-export function externalCases(cluster: PacketCluster): void {
-  const everywhere = async ({ nodePort, externalIP, balancer }: Exposed, outcomes: Outcomes): Promise<void> => {
-    for (const entrance of [nodePort, externalIP, balancer]) await expectOutcomes(cluster, entrance, outcomes);
-  };
+async function expectEverywhere(cluster: PacketCluster, exposed: Exposed, outcomes: Outcomes): Promise<void> {
+  const { nodePort, externalIP, balancer } = exposed;
+  for (const entrance of [nodePort, externalIP, balancer]) await expectOutcomes(cluster, entrance, outcomes);
+}
 
+export function externalCases(cluster: PacketCluster): void {
   test('reach endpoints of both nodes from everywhere, and masquerade clients outside', async () => {
     const exposed = await expose(cluster, ['pod11']);
-    await everywhere(exposed, {
+    await expectEverywhere(cluster, exposed, {
       outside: 'pod11 from node1',
       pod11: 'pod11 from node1',
       pod12: 'pod11',
@@ -46,7 +47,7 @@ export function externalCases(cluster: PacketCluster): void {
       node2: 'pod11',
     });
     await cluster.setEndpoints(exposed.service, ['pod21']);
-    await everywhere(exposed, {
+    await expectEverywhere(cluster, exposed, {
       outside: 'pod21 from node1',
       pod12: 'pod21',
       pod22: 'pod21',
@@ -66,23 +67,25 @@ export function externalCases(cluster: PacketCluster): void {
 
   test('keep the address of the client and use only endpoints of the node with externalTrafficPolicy Local', async () => {
     const exposed = await expose(cluster, ['pod11', 'pod21'], { externalTrafficPolicy: 'Local' });
-    await everywhere(exposed, { outside: 'pod11 from outside' });
+    await expectEverywhere(cluster, exposed, { outside: 'pod11 from outside' });
     expect(await cluster.traffic.servers(exposed.balancer('outside'))).toEqual(['pod11']);
   });
 
   test('drop traffic from outside on a node without endpoints with externalTrafficPolicy Local', async () => {
-    await everywhere(await expose(cluster, ['pod21'], { externalTrafficPolicy: 'Local' }), { outside: 'dropped' });
+    await expectEverywhere(cluster, await expose(cluster, ['pod21'], { externalTrafficPolicy: 'Local' }), {
+      outside: 'dropped',
+    });
   });
 
   test('let pods and the node reach endpoints of other nodes with externalTrafficPolicy Local', async () => {
-    await everywhere(await expose(cluster, ['pod21'], { externalTrafficPolicy: 'Local' }), {
+    await expectEverywhere(cluster, await expose(cluster, ['pod21'], { externalTrafficPolicy: 'Local' }), {
       pod12: 'pod21 from pod12',
       node1: 'pod21 from node1',
     });
   });
 
   test('are not restricted by internalTrafficPolicy Local', async () => {
-    await everywhere(await expose(cluster, ['pod21'], { internalTrafficPolicy: 'Local' }), {
+    await expectEverywhere(cluster, await expose(cluster, ['pod21'], { internalTrafficPolicy: 'Local' }), {
       outside: 'pod21 from node1',
     });
   });

@@ -34,8 +34,9 @@ export async function announceApi(options: ApiAnnouncerOptions, signal: AbortSig
         if (isStopping && failures < failureThreshold) {
           failures = failureThreshold;
           announcer.requestHandOver();
-        } else if (++failures === failureThreshold) {
-          log.warn({ err: error, address }, 'apiserver of this host is not ready');
+        } else {
+          failures++;
+          if (failures === failureThreshold) log.warn({ err: error, address }, 'apiserver of this host is not ready');
         }
       }
       announcer.notify();

@@ -49,7 +49,8 @@ export function serverUpdates(wanted: readonly VirtualServer[], listed: ListedSe
     const old = listed.get(key);
     // Without the fallback, sh refuses the clients of an endpoint with the weight 0.
     const options = optionsOf(scheduler, scheduler === 'sh', server.servicePort.affinitySeconds);
-    const commands = old?.options === options ? [] : [`${old ? '-E' : '-A'} ${key} ${options}`];
+    const verb = old ? '-E' : '-A';
+    const commands = old?.options === options ? [] : [`${verb} ${key} ${options}`];
     for (const endpoint of server.endpoints) {
       const weight = old?.endpoints.get(endpoint)?.weight;
       if (weight !== 1) commands.push(`${weight === undefined ? '-a' : '-e'} ${key} -r ${endpoint} -m -w 1`);
@@ -80,5 +81,7 @@ function keyOf({ servicePort, address }: VirtualServer): string {
 }
 
 function optionsOf(scheduler: string, hasFallback: boolean, seconds: number | undefined): string {
-  return `-s ${scheduler}${hasFallback ? ' -b sh-fallback' : ''}${seconds === undefined ? '' : ` -p ${seconds}`}`;
+  const fallback = hasFallback ? ' -b sh-fallback' : '';
+  const persistence = seconds === undefined ? '' : ` -p ${seconds}`;
+  return `-s ${scheduler}${fallback}${persistence}`;
 }

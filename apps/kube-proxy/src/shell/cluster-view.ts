@@ -146,17 +146,10 @@ export class ClusterView {
    * Node are listed.
    */
   modelContext(family: IpFamily): ModelContext {
-    const cidrs = this.#serviceCidrs.store.list().flatMap(({ spec }) => spec.cidrs ?? []);
-    const known = this.#nodes.hasSynced;
-    return {
-      policies:
-        this.#policies === undefined
-          ? noPolicies
-          : known
-            ? this.#policies.view(family, this.#podCidrs.get(family))
-            : undefined,
-      serviceCidrs: cidrs,
-    };
+    const serviceCidrs = this.#serviceCidrs.store.list().flatMap(({ spec }) => spec.cidrs ?? []);
+    if (this.#policies === undefined) return { policies: noPolicies, serviceCidrs };
+    if (!this.#nodes.hasSynced) return { policies: undefined, serviceCidrs };
+    return { policies: this.#policies.view(family, this.#podCidrs.get(family)), serviceCidrs };
   }
 
   serviceViews(): readonly ServiceView[] {

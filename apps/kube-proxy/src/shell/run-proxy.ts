@@ -45,36 +45,10 @@ export async function runProxy(context: ProxyContext): Promise<void> {
   const families = configuredFamilies(flags);
   if (families.includes(6)) await checkIpv6IsOn();
   const { healthListen, metricsListen } = listenAddresses(flags);
-  const clientConfig = loadHostKubeconfig({ path: flags.kubeconfig });
-  const userAgent = `kube-proxy/${context.version.gitVersion}`;
-  const hooks = { observe: requestMetrics(context.metrics), verifyServer: requireSameCluster(nodeNameOf(flags)) };
-  await using client = new RestClient({ ...clientConfig, userAgent }, hooks);
-  // A control plane has an apiserver of its own, and may have to announce the address first.
-  const fallback = flags.apiEndpoint && !flags.localApiserver ? `https://${flags.apiEndpoint}` : undefined;
-  void followServers(client, {
-    kubeconfig: flags.kubeconfig,
-    serversFile: flags.apiserversFile,
-    fallback,
-    signal,
-    log,
-  });
+  await using client = connect(context);
 
   const metrics = new ProxyMetrics(context.metrics);
-  const cluster = new ClusterView(client, {
-    nodeName: nodeNameOf(flags),
-    apiAddress: apiEndpointOf(flags)?.address,
-    networkPolicies: flags.networkPolicies && mode.name !== 'none',
-    onOtherChange: () => proxies.notify(),
-    onServiceChange: () => {
-      metrics.serviceChanges.inc();
-      proxies.notify();
-    },
-    onSliceChange: (slice) => {
-      metrics.endpointChanges.inc();
-      proxies.notify(slice);
-    },
-    onError: (what, error, delayMs) => log.warn({ err: error, resource: what, delayMs }, 'list or watch failed'),
-  });
+  const cluster = createClusterView(context, client, metrics, (slice) => proxies.notify(slice));
   await using servers = new AsyncDisposableStack();
   const announcer = createPoolAnnouncer(context, client, cluster);
   const sysctls = new Set<Sysctl>();
@@ -95,10 +69,11 @@ export async function runProxy(context: ProxyContext): Promise<void> {
       announcer.notify();
       // `sysctl --system` may have reset the sysctls.
       await setSysctls(sysctls, log);
-      await (conntrackPrepared ??= Promise.all([
+      conntrackPrepared ??= Promise.all([
         sizeConntrackTable(flags, log),
         setSysctls(new Set(conntrackSysctls(flags)), log),
-      ]));
+      ]);
+      await conntrackPrepared;
     },
   });
   if (mode.name === 'none') await setSysctls(new Set([closedLoopback]), log);
@@ -122,6 +97,48 @@ export async function runProxy(context: ProxyContext): Promise<void> {
     announcer.run(signal),
     runApiAnnouncer(context, client, proxies),
   ]);
+}
+
+/** Returns a client that follows the apiservers of the cluster until the signal is aborted. */
+function connect(context: ProxyContext): RestClient {
+  const { flags, log, signal } = context;
+  const clientConfig = loadHostKubeconfig({ path: flags.kubeconfig });
+  const userAgent = `kube-proxy/${context.version.gitVersion}`;
+  const hooks = { observe: requestMetrics(context.metrics), verifyServer: requireSameCluster(nodeNameOf(flags)) };
+  const client = new RestClient({ ...clientConfig, userAgent }, hooks);
+  // A control plane has an apiserver of its own, and may have to announce the address first.
+  const fallback = flags.apiEndpoint && !flags.localApiserver ? `https://${flags.apiEndpoint}` : undefined;
+  void followServers(client, {
+    kubeconfig: flags.kubeconfig,
+    serversFile: flags.apiserversFile,
+    fallback,
+    signal,
+    log,
+  });
+  return client;
+}
+
+function createClusterView(
+  { flags, log }: ProxyContext,
+  client: RestClient,
+  metrics: ProxyMetrics,
+  notify: FamilyProxies['notify'],
+): ClusterView {
+  return new ClusterView(client, {
+    nodeName: nodeNameOf(flags),
+    apiAddress: apiEndpointOf(flags)?.address,
+    networkPolicies: flags.networkPolicies && findMode(flags.proxyMode).name !== 'none',
+    onOtherChange: () => notify(),
+    onServiceChange: () => {
+      metrics.serviceChanges.inc();
+      notify();
+    },
+    onSliceChange: (slice) => {
+      metrics.endpointChanges.inc();
+      notify(slice);
+    },
+    onError: (what, error, delayMs) => log.warn({ err: error, resource: what, delayMs }, 'list or watch failed'),
+  });
 }
 
 function createPoolAnnouncer({ flags, log }: ProxyContext, client: RestClient, cluster: ClusterView): Announcer {

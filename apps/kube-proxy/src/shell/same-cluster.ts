@@ -1,4 +1,4 @@
-import type { Node } from '@wherry/api';
+import { readyCondition, type Node } from '@wherry/api';
 import type { KubeList, StoreIdentity } from '@wherry/apimachinery';
 import {
   type AskOtherServers,
@@ -16,11 +16,15 @@ import {
 export function requireSameCluster(
   nodeName: string,
 ): (get: ServerReader, server: string, askOthers: AskOtherServers) => Promise<void> {
-  let own: string | undefined;
+  let ownCluster: string | undefined;
   let ownStore: string | undefined;
   return async (get, _server, askOthers) => {
-    const [found, store] = await Promise.all([readClusterUid(get), readStoreIdentity(get)]);
-    if (own !== undefined && found !== own && (await readMetadata(get, '/api/v1/nodes', nodeName)) === undefined)
+    const [cluster, store] = await Promise.all([readClusterUid(get), readStoreIdentity(get)]);
+    if (
+      ownCluster !== undefined &&
+      cluster !== ownCluster &&
+      (await readMetadata(get, '/api/v1/nodes', nodeName)) === undefined
+    )
       throw new Error('the apiserver belongs to another cluster, so the rules stay as they are');
     if (store !== undefined && store.id !== ownStore) {
       const report = await readReport(get, nodeName, store);
@@ -33,7 +37,7 @@ export function requireSameCluster(
         throw new Error('the kubelet does not use the store of this apiserver, so the rules stay as they are');
       ownStore = store.id;
     }
-    own = found ?? own;
+    ownCluster = cluster ?? ownCluster;
   };
 }
 
@@ -47,7 +51,7 @@ interface Report {
 async function readReport(get: ServerReader, nodeName: string, store: StoreIdentity): Promise<Report> {
   const query = { fieldSelector: `metadata.name=${nodeName}`, resourceVersion: '0' };
   const [node] = (await get<KubeList<Node>>('/api/v1/nodes', query)).items;
-  const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready');
+  const ready = readyCondition(node);
   return {
     atMs: Date.parse(ready?.lastHeartbeatTime ?? '') || 0,
     isCurrent: ready !== undefined && ready.status !== 'Unknown',

@@ -40,11 +40,9 @@ export function simulatePacket(
   run(packet.fromHost ? 'OUTPUT' : 'PREROUTING', 'nat');
   let verdict: PacketOutcome['verdict'] = 'ACCEPT';
   if (state.sentTo === undefined) {
-    const hooks = own.includes(packet.destination) ? ['INPUT'] : packet.fromHost ? ['OUTPUT'] : ['FORWARD'];
-    for (const hook of hooks) {
-      const end = run(hook, 'filter');
-      if (end === 'REJECT' || end === 'DROP') verdict = end;
-    }
+    const outwardHook = packet.fromHost ? 'OUTPUT' : 'FORWARD';
+    const end = run(own.includes(packet.destination) ? 'INPUT' : outwardHook, 'filter');
+    if (end === 'REJECT' || end === 'DROP') verdict = end;
   }
   return { sentTo: state.sentTo, masqueraded: run('POSTROUTING', 'nat') === 'MASQUERADE', verdict };
 }
@@ -72,10 +70,13 @@ function startSimulation(rules: RuleSet, packet: Packet, own: readonly string[],
       if (!rule.header.every(headerHolds) || !rule.matches.every(matchHolds)) continue;
       const { name = '', options = [] } = rule.target ?? {};
       if (name === 'RETURN') return undefined;
-      if (name === 'MARK') setMark(options[0]?.values[0] ?? '');
-      else if (name === 'DNAT') state.sentTo = options[0]?.values[0];
+      if (name === 'MARK') {
+        setMark(options[0]?.values[0] ?? '');
+        continue;
+      }
+      if (name === 'DNAT') state.sentTo = options[0]?.values[0];
       const chain = rules[table]?.chains.find((candidate) => candidate.name === name);
-      const end = chain === undefined ? (name === 'MARK' ? undefined : name) : runRules(chain.rules, table);
+      const end = chain === undefined ? name : runRules(chain.rules, table);
       if (end !== undefined) return end;
     }
     return undefined;
@@ -88,8 +89,8 @@ function startSimulation(rules: RuleSet, packet: Packet, own: readonly string[],
 
   function headerHolds({ name, values, negated }: RuleOption): boolean {
     const value = values[0] ?? '';
-    const holds =
-      name === '-p' ? value === packet.protocol : inCidr(name === '-s' ? packet.source : packet.destination, value);
+    const address = name === '-s' ? packet.source : packet.destination;
+    const holds = name === '-p' ? value === packet.protocol : inCidr(address, value);
     return holds !== negated;
   }
 

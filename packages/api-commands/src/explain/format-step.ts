@@ -20,7 +20,9 @@ export function formatTraceHeader({ withDate }: StepFormat): string {
 /** Formats a step in lines of at most 120 characters. */
 export function formatTraceStep(step: TimelineStep, { withDate }: StepFormat): string {
   const iso = new Date(step.time).toISOString().replace('T', ' ');
-  const time = iso.slice(withDate ? 0 : 11, step.isExact ? -1 : -5).padEnd(timeWidth(withDate));
+  const start = withDate ? 0 : 'YYYY-MM-DD '.length;
+  const end = iso.indexOf(step.isExact ? 'Z' : '.');
+  const time = iso.slice(start, end).padEnd(timeWidth(withDate));
   const margin = timeWidth(withDate) + tookWidth + 4;
   const text = wrapText(sentence(step, width - margin), width - margin).join(`\n${' '.repeat(margin)}`);
   return `${time}  ${formatTook(step).padEnd(tookWidth)}  ${text}\n`;

@@ -1,4 +1,5 @@
 import type { CronJob, DaemonSet, Deployment, Job, Pod, ReplicaSet, Service, StatefulSet } from '@wherry/api';
+import { isPodReady } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import {
   daemonSetRolloutStatus,
@@ -44,7 +45,7 @@ function isDone({ done, error }: { readonly done: boolean; readonly error?: stri
 
 function isPodSettled(pod: Pod): boolean {
   const phase = pod.status?.phase ?? 'Pending';
-  return phase === 'Succeeded' || phase === 'Failed' || hasCondition(pod, ['Ready']);
+  return phase === 'Succeeded' || phase === 'Failed' || isPodReady(pod);
 }
 
 function hasCondition({ status }: Pick<Pod | Job, 'status'>, types: readonly string[]): boolean {

@@ -1,3 +1,4 @@
+// Run this file as a whole: tests need the objects that earlier tests create.
 import { mkdtempDisposableSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -28,7 +28,12 @@ export function objectChanges(before: readonly Unstructured[], after: readonly U
     const previous = old.get(object.metadata.uid);
     return previous === undefined ? [creationOf(object)] : changeOf(previous, object);
   });
-  return [...deleted, ...others].toSorted((a, b) => (nameOf(a) < nameOf(b) ? -1 : nameOf(a) > nameOf(b) ? 1 : 0));
+  return [...deleted, ...others].toSorted(compareByName);
+}
+
+function compareByName(a: ObjectChange, b: ObjectChange): number {
+  if (nameOf(a) === nameOf(b)) return 0;
+  return nameOf(a) < nameOf(b) ? -1 : 1;
 }
 
 const nameOf = ({ object: { metadata } }: ObjectChange): string => `${metadata.namespace ?? ''}/${metadata.name}`;

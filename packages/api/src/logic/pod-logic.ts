@@ -1,5 +1,5 @@
 // These functions need none of the schemas, so a browser can load them as `@wherry/api/pod-logic`.
-export { getCondition, isPodActive, isPodReady, isPodTerminal } from './conditions.ts';
+export { getCondition, isNodeReady, isPodActive, isPodReady, isPodTerminal, readyCondition } from './conditions.ts';
 export { imageBuildCommand, ownImageName } from './own-images.ts';
 export { podLimits, podRequests } from './pod-requests.ts';
 export { findUntoleratedTaint, matchesNodeAffinity } from './scheduling.ts';

@@ -32,18 +32,19 @@ export function describeNodeAffinity(pod: Pod, nodes: readonly Node[]): string {
 /** Returns the sentences that name the labels or ports of a rule which depends on other pods or on volumes. */
 export function describeRule(view: ClusterView, pod: Pod, reason: Reason): string[] {
   const { affinity, topologySpreadConstraints = [], containers } = pod.spec;
-  if (reason === 'HostPort')
-    return [
-      `It needs port ${listNames(containers.flatMap(({ ports = [] }) => ports.flatMap(({ hostPort }) => hostPort ?? [])))}`,
-    ];
+  if (reason === 'HostPort') {
+    const ports = containers.flatMap((container) => container.ports ?? []);
+    return [`It needs port ${listNames(ports.flatMap(({ hostPort }) => hostPort ?? []))}`];
+  }
   if (reason === 'VolumeNode') return describeVolumes(view, pod);
   const required = (rule: PodAffinity | undefined) => rule?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  // The anti-affinity of a running pod also keeps new pods away from it.
   const ofOthers = () =>
     view
       .list('Pod', pod.metadata.namespace)
       .flatMap(({ spec }) => (spec.nodeName ? required(spec.affinity?.podAntiAffinity) : []))
       .filter(({ labelSelector }) => matchesLabelSelector(labelSelector, pod.metadata.labels));
-  const terms: Record<string, () => PodAffinityTerm[]> = {
+  const terms: Partial<Record<Reason, () => PodAffinityTerm[]>> = {
     PodAffinity: () => required(affinity?.podAffinity),
     PodAntiAffinity: () => [...required(affinity?.podAntiAffinity), ...ofOthers()],
     TopologySpread: () => topologySpreadConstraints.filter((one) => one.whenUnsatisfiable === 'DoNotSchedule'),

@@ -39,16 +39,22 @@ export function* checkStaleConfiguration(
   for (const kind of ['ConfigMap', 'Secret'] as const) {
     for (const source of sourcesOf({ containers: [container], volumes }, kind)) {
       const found = view.get(kind, String(source['name'] ?? source['secretName']), pod.metadata.namespace);
-      const writes = found?.metadata.managedFields?.filter(({ fieldsV1 }) =>
-        JSON.stringify(fieldsV1 ?? {}).match(/"f:(d|stringD)ata"/),
-      );
-      if (!found || !writes?.some(({ time = '' }) => time > (status.state?.running?.startedAt ?? time))) continue;
+      if (found === undefined || !hasNewerData(found, status.state?.running?.startedAt)) continue;
       const text = `may still use old values of ${titleOf(found)}, which was changed after the pod had started`;
       yield noteOn(pod, 'StaleConfiguration', text, commandOn('rollout restart', top));
     }
   }
 }
 
+/** Only managedFields record when the data of a ConfigMap or Secret was written. */
+function hasNewerData({ metadata }: KubeObject, startedAt: string | undefined): boolean {
+  if (startedAt === undefined) return false;
+  return (metadata.managedFields ?? []).some(
+    ({ time = '', fieldsV1 = {} }) => time > startedAt && /"f:(data|stringData)"/.test(JSON.stringify(fieldsV1)),
+  );
+}
+
+/** Returns the fields of a spec by the names that they have in a sentence. */
 function settingsOf(spec: PodSpec): Record<string, unknown> {
   const ofContainers = allContainers(spec).flatMap(({ name, env = [], ...fields }) => [
     ...Object.entries(fields).map(([field, value]) => [`the ${field} of ${name}`, value]),

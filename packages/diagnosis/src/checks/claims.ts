@@ -28,7 +28,8 @@ export function describeCandidates(view: ClusterView, { metadata, spec: wanted }
   );
   const described = candidates.map(({ metadata: { name, labels }, spec, status }) => {
     const { storageClassName = '', accessModes = [], claimRef, capacity, volumeMode, nodeAffinity } = spec;
-    const [size = '0', request = '0'] = [capacity?.['storage'], wanted.resources?.requests?.['storage']];
+    const size = capacity?.['storage'] ?? '0';
+    const request = wanted.resources?.requests?.['storage'] ?? '0';
     const [nodes] = nodeAffinity?.required?.nodeSelectorTerms ?? [];
     const differences = [
       storageClassName !== (wanted.storageClassName ?? '') && `has the class "${storageClassName}"`,

@@ -33,11 +33,12 @@ export function* checkConfiguration(view: ClusterView, pod: Pod): Iterable<Fault
       ...new Set(view.list('Pod', namespace).flatMap((one) => neededKeys(one, kind, name))),
     ]);
     const isValid = isObjectName(name) && [key ?? '', ...needed].every((one) => /^[\w.-]*$/.test(one));
+    const candidates = key === undefined ? namesOf(view.list(kind, namespace)) : keys;
     const rename = isValid
-      ? typoCommands(view, pod, { kind, name, key }, key === undefined ? namesOf(view.list(kind, namespace)) : keys)
+      ? typoCommands(view, pod, { kind, name, key }, candidates)
       : editPodsCommands(view.topOf(pod), `correct the reference to the ${kind}`);
     if (key === undefined) {
-      const cause = `${subject} the ${kind} ${name} does not exist.${suggestion(name, namesOf(view.list(kind, namespace)))}`;
+      const cause = `${subject} the ${kind} ${name} does not exist.${suggestion(name, candidates)}`;
       const type = kind === 'Secret' ? ['secret', 'generic'] : ['configmap'];
       const literals = needed.map((one) => `--from-literal=${one}=VALUE`);
       const repair = rename ?? kubectl(namespace, 'create', ...type, name, ...literals);

@@ -111,9 +111,10 @@ function explainExit(view: ClusterView, pod: Pod, crashed: CrashedContainer, log
   const meaning = exitCodeMeanings[ended.exitCode];
   const lastLine = log.length === 0 ? '' : ` Its last log line is: ${log.at(-1)}`;
   const confirmed = blocked?.isLogged ? blocked : undefined;
+  const detail = confirmed ? ` ${confirmed.cause}` : lastLine;
   return {
     reason: ended.exitCode === 0 ? 'EndsAtOnce' : 'Crash',
-    cause: `${subject} exits with code ${ended.exitCode}${meaning ? ` (${meaning})` : ''}.${confirmed ? ` ${confirmed.cause}` : lastLine}`,
+    cause: `${subject} exits with code ${ended.exitCode}${meaning ? ` (${meaning})` : ''}.${detail}`,
     evidence: confirmed?.evidence ?? (blocked ? [blocked.cause] : []),
     repair: confirmed?.repair ?? requested ?? editPodsCommands(top, 'correct the command or its settings'),
   };

@@ -44,7 +44,10 @@ export function* checkBudgets(view: ClusterView): Iterable<Fault> {
     const replicas = [...new Set(pods.map((pod) => view.topOf(pod)))].reduce((sum, top) => sum + wantedPods(top), 0);
     const { desiredHealthy = 0 } = budget.status ?? {};
     if (replicas === 0 || desiredHealthy < replicas) continue;
-    const text = `${desiredHealthy > replicas ? 'can never be met' : 'allows no eviction'}: it requires ${countOf(desiredHealthy, 'available pod')}, and there ${replicas === 1 ? 'is' : 'are'} only ${replicas}. A drain would never finish`;
+    const problem = desiredHealthy > replicas ? 'can never be met' : 'allows no eviction';
+    const required = countOf(desiredHealthy, 'available pod');
+    const verb = replicas === 1 ? 'is' : 'are';
+    const text = `${problem}: it requires ${required}, and there ${verb} only ${replicas}. A drain would never finish`;
     yield { ...noteOn(budget, 'BudgetBlocksDrain', text, relaxCommand(budget, replicas)), affects: pods.map(refOf) };
   }
 }

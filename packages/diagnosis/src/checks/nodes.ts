@@ -1,5 +1,5 @@
 import type { Node } from '@wherry/api';
-import { getCondition } from '@wherry/api/pod-logic';
+import { readyCondition } from '@wherry/api/pod-logic';
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
@@ -30,9 +30,9 @@ export function* checkNodes(view: ClusterView): Iterable<Fault> {
   }
 }
 
-export function isNodeLost(view: ClusterView, { metadata, status }: Node): boolean {
-  const ready = getCondition(status?.conditions, 'Ready')?.status;
-  return ready === 'Unknown' || (ready !== 'True' && view.ageMs(metadata.creationTimestamp) > joinMs);
+export function isNodeLost(view: ClusterView, node: Node): boolean {
+  const ready = readyCondition(node)?.status;
+  return ready === 'Unknown' || (ready !== 'True' && view.ageMs(node.metadata.creationTimestamp) > joinMs);
 }
 
 /** Formats the advice for the volumes of a lost node. Two nodes that write to one volume can destroy its data. */
@@ -43,7 +43,7 @@ export function releaseVolumesCommands(nodeName: string): string {
 }
 
 function explainLostNode(view: ClusterView, node: Node): Fault {
-  const { status, message, lastTransitionTime } = getCondition(node.status?.conditions, 'Ready') ?? {};
+  const { status, message, lastTransitionTime } = readyCondition(node) ?? {};
   const { name, creationTimestamp } = node.metadata;
   const since = humanDuration(view.ageMs(lastTransitionTime ?? creationTimestamp));
   const evidence = [`Its condition Ready has been ${status ?? 'missing'} for ${since}: ${sentence(message)}`];

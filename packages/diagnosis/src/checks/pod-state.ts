@@ -1,5 +1,5 @@
 import type { Container, ContainerStatus, Deployment, Job, Pod, StatefulSet } from '@wherry/api';
-import { getCondition, isPodActive, isPodReady } from '@wherry/api/pod-logic';
+import { getCondition, isPodActive, isPodReady, readyCondition } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
 
@@ -82,7 +82,7 @@ export function blocksItsReplacement(view: ClusterView, pod: Pod): boolean {
   const isRolling = updateStrategy?.type !== 'OnDelete' && !updateStrategy?.rollingUpdate?.partition;
   if (!isRolling || podManagementPolicy === 'Parallel' || status?.updateRevision === undefined) return false;
   const { labels, deletionTimestamp, creationTimestamp } = pod.metadata;
-  const since = getCondition(pod.status?.conditions, 'Ready')?.lastTransitionTime ?? creationTimestamp;
+  const since = readyCondition(pod)?.lastTransitionTime ?? creationTimestamp;
   const isOld = labels?.['controller-revision-hash'] !== status.updateRevision && deletionTimestamp === undefined;
   return isOld && view.ageMs(since) > replaceMs;
 }

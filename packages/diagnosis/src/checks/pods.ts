@@ -1,5 +1,5 @@
 import type { Container, ContainerStatus, Pod } from '@wherry/api';
-import { getCondition, isPodReady, isPodTerminal } from '@wherry/api/pod-logic';
+import { isPodReady, isPodTerminal, readyCondition } from '@wherry/api/pod-logic';
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, noteOn, symptomOf, type Fault, type Observation } from '../finding.ts';
@@ -100,8 +100,8 @@ function* checkCreation(view: ClusterView, pod: Pod, { name }: Container, status
 
 /** Reports a pod that does not become ready, with the best explanation that its events and conditions have. */
 function* checkStart(view: ClusterView, pod: Pod): Iterable<Fault> {
-  const { conditions, startTime = pod.metadata.creationTimestamp } = pod.status ?? {};
-  const ready = getCondition(conditions, 'Ready');
+  const { startTime = pod.metadata.creationTimestamp } = pod.status ?? {};
+  const ready = readyCondition(pod);
   const waitedMs = view.ageMs(ready?.lastTransitionTime ?? startTime);
   if (waitedMs < setUpMs) return;
   const containers = containersOf(pod);

@@ -1,5 +1,5 @@
 import type { Event, Pod } from '@wherry/api';
-import { getCondition, isPodReady } from '@wherry/api/pod-logic';
+import { isPodReady, readyCondition } from '@wherry/api/pod-logic';
 import { eventTimeMs, type ClusterView } from '../cluster-view.ts';
 import { faultOf, type Explanation, type Fault } from '../finding.ts';
 import { logEvidence, logOf } from '../logs.ts';
@@ -86,10 +86,7 @@ function usualStartMs(view: ClusterView, pod: Pod): number {
     const [fastestMs = 0] = view
       .podsOf(top)
       .filter(isPodReady)
-      .map(
-        ({ status }) =>
-          view.ageMs(status?.startTime) - view.ageMs(getCondition(status?.conditions, 'Ready')?.lastTransitionTime),
-      )
+      .map((replica) => view.ageMs(replica.status?.startTime) - view.ageMs(readyCondition(replica)?.lastTransitionTime))
       .toSorted((a, b) => a - b);
     return Math.min(Math.max(2 * fastestMs, minStartMs), maxStartMs);
   });

@@ -50,12 +50,14 @@ export function* checkRisks(view: ClusterView): Iterable<Fault> {
 /** The patch of `kubectl edit` would remove both entries of a variable, so the repair names a position. */
 function* checkVariables(workload: KubeObject): Iterable<Fault> {
   for (const [index, { env = [] }] of podSpecOf(workload).containers.entries()) {
-    const [name] =
-      [...Map.groupBy(env, (one) => one.name)].find(([, group]) => new Set(group.map(({ value }) => value)).size > 1) ??
-      [];
+    const entriesByName = [...Map.groupBy(env, (one) => one.name).values()];
+    const conflict = entriesByName.find((entries) => new Set(entries.map(({ value }) => value)).size > 1);
+    const name = conflict?.[0]?.name;
+    if (!name) continue;
     const first = env.findIndex((one) => one.name === name);
     const last = env.findLastIndex((one) => one.name === name);
-    if (!name || env.slice(first + 1, last + 1).some(({ value }) => value?.includes(`$(${name})`))) continue;
+    // The first value has an effect if a later one refers to it, as in PATH=$(PATH):/bin.
+    if (env.slice(first + 1, last + 1).some(({ value }) => value?.includes(`$(${name})`))) continue;
     const repair = jsonPatchPodsCommands(workload, `remove the first ${name}`, [
       { op: 'test', path: `/containers/${index}/env/${last}/name`, value: name },
       { op: 'remove', path: `/containers/${index}/env/${first}` },
@@ -69,7 +71,8 @@ function* checkManualUpdate(set: StatefulSet | DaemonSet): Iterable<Fault> {
   const updated = status?.updatedReplicas ?? status?.updatedNumberScheduled ?? 0;
   if (set.spec.updateStrategy?.type !== 'OnDelete') return;
   if (updated >= (status?.replicas ?? status?.currentNumberScheduled ?? 0)) return;
-  const repair = `${note('To let the controller replace the pods:')}\n${replaceCommand(set, '/spec/updateStrategy/type', 'RollingUpdate')}`;
+  const advice = note('To let the controller replace the pods:');
+  const repair = `${advice}\n${replaceCommand(set, '/spec/updateStrategy/type', 'RollingUpdate')}`;
   yield noteOn(
     set,
     'ManualUpdate',
@@ -81,7 +84,8 @@ function* checkManualUpdate(set: StatefulSet | DaemonSet): Iterable<Fault> {
 function* checkOverlap(cronJob: CronJob): Iterable<Fault> {
   const count = cronJob.status?.active?.length ?? 0;
   if (count < 3) return;
-  const repair = `${note('If the Jobs hang: with this policy, each run deletes the unfinished Jobs and their logs.')}\n${replaceCommand(cronJob, '/spec/concurrencyPolicy', 'Replace')}`;
+  const advice = note('If the Jobs hang: with this policy, each run deletes the unfinished Jobs and their logs.');
+  const repair = `${advice}\n${replaceCommand(cronJob, '/spec/concurrencyPolicy', 'Replace')}`;
   yield noteOn(
     cronJob,
     'JobsOverlap',
@@ -138,13 +142,13 @@ function* checkCoverage(view: ClusterView, set: DaemonSet): Iterable<Fault> {
   if (!set.status?.observedGeneration || wanted >= view.list('Node').length) return;
   const { name, namespace, uid = '' } = set.metadata;
   const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'DaemonSet', name, uid, controller: true }];
-  const rule = excludeNodes(view, { metadata: { name, namespace, ownerReferences }, spec: podSpecOf(set) }).findLast(
-    ({ reason, message }) => {
-      return reason === 'Taint'
-        ? !message.includes('node.kubernetes.io/') && (wanted === 0 || !message.includes('node-role.'))
-        : wanted === 0 && /Selector|Affinity/.test(reason);
-    },
-  );
+  const pod = { metadata: { name, namespace, ownerReferences }, spec: podSpecOf(set) };
+  const rule = excludeNodes(view, pod).findLast(({ reason, message }) => {
+    // Labels and the taints of roles leave nodes out on purpose, unless they leave out all.
+    if (reason === 'NodeSelector' || reason === 'NodeAffinity') return wanted === 0;
+    if (reason !== 'Taint' || message.includes('node.kubernetes.io/')) return false;
+    return wanted === 0 || !message.includes('node-role.');
+  });
   if (rule)
     yield noteOn(set, rule.reason, `has no pod on ${listNames(namesOf(rule.nodes))}: ${rule.message}`, rule.repair);
 }

@@ -10,8 +10,15 @@ import { raiseMemoryCommands } from '../repairs/resources.ts';
 import { titleOf } from '../wording.ts';
 import { checkStaleConfiguration } from './changes.ts';
 import { logRepair } from './crashes.ts';
-import { containersOf } from './pod-state.ts';
+import { containersOf, type PodContainer } from './pod-state.ts';
 import { hasErrored } from './probes.ts';
+
+interface RunningContainer extends PodContainer {
+  /** Names the container at the start of a sentence. */
+  readonly subject: string;
+  readonly log: readonly string[];
+  readonly isSettled: boolean;
+}
 
 /** Time in which the other objects of an app are normally created, so that a program can reach them. */
 const settleMs = 45_000;
@@ -19,64 +26,89 @@ const recentMs = 3_600_000;
 
 /** Reports the problems of containers that neither crash nor fail a probe. Only their logs and settings show these. */
 export function* checkRunningContainers(view: ClusterView, pod: Pod): Iterable<Fault> {
-  const top = view.topOf(pod);
   yield* checkHelpers(view, pod);
-  for (const { container, status, isInit } of containersOf(pod)) {
+  for (const one of containersOf(pod)) {
+    const { container, status, isInit } = one;
     const isBlocking = isInit && !container.restartPolicy;
     if (!status.state?.running || !(status.ready || isBlocking)) continue;
     const { name } = container;
-    const subject = `${isInit ? 'Init container' : 'Container'} ${name} of ${titleOf(top)}`;
-    // The log of the first replica stands for the others.
-    const log = view.once(`log ${(view.ownerOf(pod) ?? pod).metadata.uid} ${name}`, () => logOf(view, pod, name));
-    const common = { part: name, evidence: logEvidence(log) };
-    const isSettled = view.ageMs(status.state.running.startedAt) >= settleMs;
-    const blocked = explainAddresses(view, pod, container);
-    const lastFailure = failuresIn(log.slice(-5)).at(-1);
-    const repair =
-      blocked?.repair ??
-      logRepair(view, pod, container) ??
-      (isBlocking
-        ? editPodsCommands(top, `correct the init container ${name}, unless you can start what it waits for`)
-        : commandOn('logs', pod, '-c', name));
-    if (isBlocking) {
-      const keepsFailing = failuresIn(log.slice(-1)).length > 0 || failuresIn(log.slice(-5)).length > 1;
-      const isStuck = blocked
-        ? keepsFailing || new Set(log).size <= 3
-        : keepsFailing && !waitsForService(view, container, log);
-      if (!isSettled || !isStuck) continue;
-      const cause = `${subject} does not finish, so the pod cannot start. ${blocked?.cause ?? `It logs: ${lastFailure}`}`;
-      yield faultOf(pod, { ...common, reason: 'NotReady', cause, repair });
-    } else if (blocked) {
-      const evidence = [...blocked.evidence, ...common.evidence];
-      const level = isSettled && blocked.isLogged ? undefined : 'note';
-      yield faultOf(pod, {
-        ...blocked,
-        part: name,
-        level,
-        evidence,
-        cause: `${subject} runs, but may not work. ${blocked.cause}`,
-      });
-    } else if (lastFailure && !log.slice(-5).some(isSimulationNotice)) {
-      const cause = `${subject} runs, but logs an error: ${lastFailure}`;
-      yield faultOf(pod, { ...common, level: 'note', reason: 'ErrorInLog', cause, repair });
-    }
-    yield* checkIndexPage(view, pod, container, log);
-    yield* checkStaleConfiguration(view, pod, { container, status, isInit });
-    const ended = status.lastState?.terminated;
-    if (ended === undefined || view.ageMs(ended.finishedAt) > recentMs) continue;
-    const probe = view.lastEvent(pod, 'Unhealthy', (event) => !hasErrored(event));
-    yield faultOf(pod, {
-      level: 'note',
-      reason: 'Restarted',
-      part: name,
-      cause: `${subject} runs, but was restarted in the last hour, after exit code ${ended.exitCode} (${ended.reason}).`,
-      evidence: probe ? [`Event: ${probe.message}`] : [],
-      repair:
-        ended.reason === 'OOMKilled'
-          ? raiseMemoryCommands(view, top, name)
-          : commandOn('logs', pod, '-c', name, '--previous'),
+    const running: RunningContainer = {
+      ...one,
+      subject: `${isInit ? 'Init container' : 'Container'} ${name} of ${titleOf(view.topOf(pod))}`,
+      // The log of the first replica stands for the others.
+      log: view.once(`log ${(view.ownerOf(pod) ?? pod).metadata.uid} ${name}`, () => logOf(view, pod, name)),
+      isSettled: view.ageMs(status.state.running.startedAt) >= settleMs,
+    };
+    const fault = isBlocking ? explainStuckInit(view, pod, running) : explainErrors(view, pod, running);
+    // An init container that makes progress will end soon, so it gets no notes.
+    if (isBlocking && fault === undefined) continue;
+    if (fault !== undefined) yield fault;
+    yield* checkIndexPage(view, pod, container, running.log);
+    yield* checkStaleConfiguration(view, pod, running);
+    yield* checkRestart(view, pod, running);
+  }
+}
+
+function explainStuckInit(view: ClusterView, pod: Pod, running: RunningContainer): Fault | undefined {
+  const { container, subject, log, isSettled } = running;
+  const blocked = explainAddresses(view, pod, container);
+  const failures = failuresIn(log.slice(-5));
+  const keepsFailing = failuresIn(log.slice(-1)).length > 0 || failures.length > 1;
+  const repeatsItself = new Set(log).size <= 3;
+  const isStuck = blocked ? keepsFailing || repeatsItself : keepsFailing && !waitsForService(view, container, log);
+  if (!isSettled || !isStuck) return undefined;
+  const detail = blocked?.cause ?? `It logs: ${failures.at(-1)}`;
+  const change = `correct the init container ${container.name}, unless you can start what it waits for`;
+  return faultOf(pod, {
+    reason: 'NotReady',
+    part: container.name,
+    cause: `${subject} does not finish, so the pod cannot start. ${detail}`,
+    evidence: logEvidence(log),
+    repair: blocked?.repair ?? logRepair(view, pod, container) ?? editPodsCommands(view.topOf(pod), change),
+  });
+}
+
+/** Explains an address that a ready container cannot reach, or else the last error in its log. */
+function explainErrors(view: ClusterView, pod: Pod, running: RunningContainer): Fault | undefined {
+  const { container, subject, log, isSettled } = running;
+  const blocked = explainAddresses(view, pod, container);
+  if (blocked) {
+    return faultOf(pod, {
+      ...blocked,
+      level: isSettled && blocked.isLogged ? undefined : 'note',
+      part: container.name,
+      cause: `${subject} runs, but may not work. ${blocked.cause}`,
+      evidence: [...blocked.evidence, ...logEvidence(log)],
     });
   }
+  const lastLines = log.slice(-5);
+  const lastFailure = failuresIn(lastLines).at(-1);
+  if (lastFailure === undefined || lastLines.some(isSimulationNotice)) return undefined;
+  return faultOf(pod, {
+    level: 'note',
+    reason: 'ErrorInLog',
+    part: container.name,
+    cause: `${subject} runs, but logs an error: ${lastFailure}`,
+    evidence: logEvidence(log),
+    repair: logRepair(view, pod, container) ?? commandOn('logs', pod, '-c', container.name),
+  });
+}
+
+function* checkRestart(view: ClusterView, pod: Pod, { status, subject }: RunningContainer): Iterable<Fault> {
+  const ended = status.lastState?.terminated;
+  if (ended === undefined || view.ageMs(ended.finishedAt) > recentMs) return;
+  const probe = view.lastEvent(pod, 'Unhealthy', (event) => !hasErrored(event));
+  yield faultOf(pod, {
+    level: 'note',
+    reason: 'Restarted',
+    part: status.name,
+    cause: `${subject} runs, but was restarted in the last hour, after exit code ${ended.exitCode} (${ended.reason}).`,
+    evidence: probe ? [`Event: ${probe.message}`] : [],
+    repair:
+      ended.reason === 'OOMKilled'
+        ? raiseMemoryCommands(view, view.topOf(pod), status.name)
+        : commandOn('logs', pod, '-c', status.name, '--previous'),
+  });
 }
 
 function* checkIndexPage(view: ClusterView, pod: Pod, container: Container, log: readonly string[]): Iterable<Fault> {

@@ -1,5 +1,5 @@
 import type { Event, Node, Pod } from '@wherry/api';
-import { claimKeysOfPod, getCondition, isPodTerminal, withoutUnusedVolumes } from '@wherry/api/pod-logic';
+import { claimKeysOfPod, isPodTerminal, readyCondition, withoutUnusedVolumes } from '@wherry/api/pod-logic';
 import { append, eventTimeMs, type ClusterView } from '../cluster-view.ts';
 import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
 import { kubectl } from '../repairs/commands.ts';
@@ -13,8 +13,8 @@ const attachMs = 60_000;
 
 /** Explains why a pod on a node does not get its CSI volumes. */
 export function* checkVolumes(view: ClusterView, pod: Pod): Iterable<Observation> {
-  const { conditions, startTime = pod.metadata.creationTimestamp } = pod.status ?? {};
-  const waitedMs = view.ageMs(getCondition(conditions, 'Ready')?.lastTransitionTime ?? startTime);
+  const { startTime = pod.metadata.creationTimestamp } = pod.status ?? {};
+  const waitedMs = view.ageMs(readyCondition(pod)?.lastTransitionTime ?? startTime);
   if (waitedMs < attachMs || containersOf(pod).some(({ status }) => status.state?.waiting === undefined)) return;
   const mount = view.lastEvent(pod, 'FailedMount')?.message ?? '';
   const driver = /driver name (\S+) not found in the list of registered CSI drivers/.exec(mount)?.[1];

@@ -12,10 +12,14 @@ export interface Address {
 
 const maxTextLength = 2_000;
 const maxAddresses = 20;
+/** `HOST[:PORT]`. The lookahead rejects a name that continues with a variable, such as `db-$(ID)`. */
 const hostAndPort = String.raw`(?<host>[a-z][a-z0-9.-]{0,200}[a-z0-9])(?::(?<port>\d{1,5}))?(?![\w$({@=-]|[.:][\w$])`;
 const certainPatterns = [
+  // A URL: postgres://ann@db:5432
   String.raw`\b(?<scheme>https?|tcp|grpc|wss?|redis|amqp|nats|mysql|mongodb|postgres(?:ql)?)://(?:\S*@)?${hostAndPort}`,
+  // A command: nc -z db 5432
   String.raw`\b(?:nslookup|getent hosts|nc(?: -\w+(?: \d+)?)+|(?:pg_isready|psql|mysql\w*|redis-cli) -h) ${hostAndPort}(?: (?:-p )?(?<argument>\d{2,5})\b)?`,
+  // The error of a resolver: bad address 'db'
   `(?:tcp: lookup|bad address|resolve host:|ENOTFOUND|EAI_AGAIN|in upstream|translate host name|UnknownHostException:) ['"]?${hostAndPort}`,
 ].map((text) => new RegExp(text, 'g'));
 const possiblePattern = /(?<![\w./-])(?<host>[a-z][a-z0-9.-]{1,200}):(?<port>\d{2,5})\b/g;
@@ -26,18 +30,22 @@ export function addressesOf({ env = [], command = [], args = [] }: Container, lo
     .filter(({ name }) => !/PASS|TOKEN|SECRET|KEY|IMAGE|NO_PROXY/i.test(name))
     .map(({ name, value = '' }) => {
       if (!/_(HOST|ADDR|ADDRESS)$/.test(name) || value.includes('/') || /^(true|false)$/.test(value)) return value;
+      // DB_HOST often has its port in DB_PORT.
       const port = env.find((one) => one.name === name.replace(/[A-Z]+$/, 'PORT'))?.value;
       return `tcp://${value}${port && !value.includes(':') ? `:${port}` : ''}`;
     });
-  const found = [...values, [...command, ...args].join(' '), ...failuresIn(log)].flatMap((text) =>
-    [...certainPatterns, possiblePattern].flatMap((pattern) =>
-      [...text.slice(0, maxTextLength).matchAll(pattern)].map(({ groups = {} }) => {
-        const { host = '', port, argument, scheme = '' } = groups;
-        return { host, port: Number(port ?? argument) || defaultPorts[scheme], isCertain: pattern !== possiblePattern };
-      }),
-    ),
-  );
-  return found.filter(({ host }) => host !== 'localhost').slice(0, maxAddresses);
+  const texts = [...values, [...command, ...args].join(' '), ...failuresIn(log)];
+  return texts.flatMap((text) => [...addressesInText(text.slice(0, maxTextLength))]).slice(0, maxAddresses);
+}
+
+function* addressesInText(text: string): Iterable<Address> {
+  for (const pattern of [...certainPatterns, possiblePattern]) {
+    for (const { groups = {} } of text.matchAll(pattern)) {
+      const { host = '', port, argument, scheme = '' } = groups;
+      if (host === 'localhost') continue;
+      yield { host, port: Number(port ?? argument) || defaultPorts[scheme], isCertain: pattern !== possiblePattern };
+    }
+  }
 }
 
 /** Returns the Service that a host name means for a pod, or undefined for a name outside the cluster. */

@@ -71,20 +71,8 @@ function findObstacle(view: ClusterView, from: Pod, { host, port: number, isCert
     ];
     return { reason: 'MissingService', cause, evidence, repair };
   }
-  const { dnsPolicy, dnsConfig } = from.spec;
-  const hasOtherServer =
-    dnsPolicy === 'None' &&
-    !(view.snapshot.allServices ?? view.list('Service')).some(({ spec }) =>
-      dnsConfig?.nameservers?.includes(spec.clusterIP ?? ''),
-    );
-  const setPolicy = dnsPolicyCommands(view, from, hasOtherServer);
-  if (setPolicy)
-    return {
-      reason: 'DnsPolicy',
-      cause: `it does not use the DNS of the cluster: its dnsPolicy is ${from.spec.dnsPolicy}${from.spec.hostNetwork ? ', with hostNetwork' : ''}`,
-      evidence: [],
-      repair: setPolicy,
-    };
+  const wrongPolicy = explainDnsPolicy(view, from);
+  if (wrongPolicy) return wrongPolicy;
   const { ports = [], clusterIP, type } = service.spec;
   const port = findPort(service, number?.toString());
   if (port === undefined && clusterIP !== 'None' && type !== 'ExternalName')
@@ -96,9 +84,23 @@ function findObstacle(view: ClusterView, from: Pod, { host, port: number, isCert
     };
   const [to] = hasSelector(service) ? podsOfService(view, service) : [];
   const dns = explainBlocked(view, 'egress', dnsTraffic(view, from), 'DNS');
-  if (dns || !to?.status?.podIP || !port) return dns;
+  if (dns) return dns;
+  if (!to?.status?.podIP || !port) return undefined;
   const traffic = serviceTraffic(view, { from, to, service, port });
   return explainBlocked(view, 'egress', traffic) ?? explainBlocked(view, 'ingress', traffic);
+}
+
+function explainDnsPolicy(view: ClusterView, pod: Pod): Obstacle {
+  const { dnsPolicy, dnsConfig, hostNetwork } = pod.spec;
+  const services = view.snapshot.allServices ?? view.list('Service');
+  // With the policy None, a pod may still name the DNS of the cluster by the address of its Service.
+  const hasOtherServer =
+    dnsPolicy === 'None' && !services.some(({ spec }) => dnsConfig?.nameservers?.includes(spec.clusterIP ?? ''));
+  const repair = dnsPolicyCommands(view, pod, hasOtherServer);
+  if (repair === undefined) return undefined;
+  const setting = hostNetwork ? `${dnsPolicy}, with hostNetwork` : dnsPolicy;
+  const cause = `it does not use the DNS of the cluster: its dnsPolicy is ${setting}`;
+  return { reason: 'DnsPolicy', cause, evidence: [], repair };
 }
 
 function explainBlocked(

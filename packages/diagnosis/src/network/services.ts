@@ -12,6 +12,8 @@ import { listeningPorts } from './stock-servers.ts';
 
 /** Cloud providers take a few minutes for a load balancer. */
 const loadBalancerMs = 180_000;
+/** Time in which a controller that has reported an error may still succeed. */
+const failedLoadBalancerMs = 15_000;
 /** Time in which the peers of a pod normally become ready. */
 const peersMs = 60_000;
 
@@ -153,13 +155,18 @@ function nearestLabels(
       const found = Object.hasOwn(labels, key) ? key : (sameValue ?? similarName(key, Object.keys(labels)));
       if (found === undefined) return [];
       const actual = labels[found] ?? '';
-      const points = actual === value ? 4 : similarName(value, [actual]) === undefined ? 0 : 2;
-      return [{ key: found, actual, points: points + Number(found === key) }];
+      return [{ key: found, actual, points: pointsForValue(value, actual) + Number(found === key) }];
     });
     const score = pairs.reduce((sum, { points }) => sum + points, 0);
     return { object, labels: Object.fromEntries(pairs.map(({ key, actual }) => [key, actual])), score };
   });
   return scored.filter(({ score }) => score > 0).toSorted((a, b) => b.score - a.score)[0];
+}
+
+/** A similar value counts more than an equal key, which gets one point: most workloads share keys such as `app`. */
+function pointsForValue(wanted: string, actual: string): number {
+  if (actual === wanted) return 4;
+  return similarName(wanted, [actual]) === undefined ? 0 : 2;
 }
 
 function* checkTargetPorts(view: ClusterView, service: Service, pods: readonly Pod[]): Iterable<Fault> {
@@ -184,9 +191,10 @@ function* checkTargetPorts(view: ClusterView, service: Service, pods: readonly P
   const offered = [
     ...new Set(declared.map(({ name, containerPort }) => (name ? `${containerPort} (${name})` : containerPort))),
   ];
+  const offer = offered.length === 0 ? 'no ports' : `only ${listNames(offered)}`;
   yield faultOf(service, {
     reason: 'TargetPort',
-    cause: `${titleOf(service)} sends traffic to port ${wrong.targetPort ?? wrong.port} of its pods, but they declare ${offered.length === 0 ? 'no ports' : `only ${listNames(offered)}`}.`,
+    cause: `${titleOf(service)} sends traffic to port ${wrong.targetPort ?? wrong.port} of its pods, but they declare ${offer}.`,
     evidence: [`The selector matches ${countOf(pods.length, 'pod')}.`],
     repair: replacePortCommand(service, `/spec/ports/${index}/targetPort`, open[0] ?? declared[0]?.containerPort),
   });
@@ -210,7 +218,9 @@ function* checkDeclaredPorts(view: ClusterView, service: Service, pods: readonly
         replaceCommand(service, `/spec/ports/${index}/protocol`, protocols[0]),
       );
     }
-    const other = typeof port.targetPort === 'number' && pods.find((pod) => declaredBy(pod).length === 0);
+    // A pod without a named port gets no traffic for it.
+    if (typeof port.targetPort !== 'number') continue;
+    const other = pods.find((pod) => declaredBy(pod).length === 0);
     if (!other) continue;
     const text = `also sends traffic to ${titleOf(view.topOf(other))}, which does not declare port ${port.targetPort}`;
     yield noteOn(
@@ -274,7 +284,7 @@ function* checkLoadBalancer(view: ClusterView, service: Service): Iterable<Fault
   if (service.spec.type !== 'LoadBalancer' || service.status?.loadBalancer?.ingress?.length) return;
   const event = view.lastEvent(service, 'SyncLoadBalancerFailed');
   const waitedMs = view.ageMs(service.metadata.creationTimestamp);
-  if (waitedMs < (event === undefined ? loadBalancerMs : loadBalancerMs / 12)) return;
+  if (waitedMs < (event === undefined ? loadBalancerMs : failedLoadBalancerMs)) return;
   yield faultOf(service, {
     reason: 'NoLoadBalancer',
     cause: `${titleOf(service)} has no external address: ${sentence(event?.message ?? 'no controller for load balancers has answered')}`,

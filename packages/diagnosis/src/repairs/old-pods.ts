@@ -28,25 +28,29 @@ export function withReplacement(view: ClusterView, broken: readonly KubeObject[]
     );
   const isCronJob = top.kind === 'CronJob';
   const old = isCronJob
-    ? [...new Set(broken.map((one) => (one.kind === 'Pod' ? view.ownerOf(one) : one)))].filter(
-        (one): one is Job => one?.kind === 'Job',
-      )
+    ? jobsOf(view, broken)
     : broken.filter((one) => one.kind === 'Pod' && !willReplace(top, one as Pod));
-  const deletions = [
-    ...Map.groupBy(old, (one) => getCondition((one as Job).status?.conditions, 'Failed') !== undefined),
-  ].map(([hasEnded, objects]) =>
-    kubectl(
-      top.metadata.namespace,
-      'delete',
-      ...objects.map(refOf).map(formatRef),
-      '--ignore-not-found',
-      hasEnded ? '--cascade=orphan' : '--wait=false',
-    ),
-  );
+  if (old.length === 0) return [...lines, last].join('\n');
+  const deletions = deleteCommands(top.metadata.namespace, old);
   const warning = isCronJob
     ? 'This also deletes the broken Jobs, which keep the old template. Only the pods of failed Jobs stay, with their logs.'
     : `This also deletes the broken pods with their logs and emptyDir files, because the ${top.kind} would keep them.`;
-  return [...(old.length > 0 ? [note(warning)] : []), ...lines, [last, ...deletions].join(' && ')].join('\n');
+  return [note(warning), ...lines, [last, ...deletions].join(' && ')].join('\n');
+}
+
+function jobsOf(view: ClusterView, objects: readonly KubeObject[]): Job[] {
+  const controllers = new Set(objects.map((one) => (one.kind === 'Pod' ? view.ownerOf(one) : one)));
+  return [...controllers].filter((one): one is Job => one?.kind === 'Job');
+}
+
+/** Failed Jobs get a command of their own, which keeps their pods for the logs. */
+function deleteCommands(namespace: string | undefined, objects: readonly KubeObject[]): string[] {
+  const groups = Map.groupBy(objects, (one) => getCondition((one as Job).status?.conditions, 'Failed') !== undefined);
+  return [...groups].map(([hasFailed, group]) => {
+    const names = group.map(refOf).map(formatRef);
+    const flag = hasFailed ? '--cascade=orphan' : '--wait=false';
+    return kubectl(namespace, 'delete', ...names, '--ignore-not-found', flag);
+  });
 }
 
 function willReplace(workload: KubeObject, pod: Pod): boolean {

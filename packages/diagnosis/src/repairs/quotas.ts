@@ -40,7 +40,8 @@ export class Allowance {
   /** Returns a request or limit as a new pod would have it, with all defaults. */
   amountOf({ resources }: Container, field: Field, resource: string): number | undefined {
     const own = resources?.[field]?.[resource] ?? resources?.limits?.[resource];
-    const [text] = own ? [own] : this.#bounds('Container', field === 'limits' ? 'default' : 'defaultRequest', resource);
+    if (own) return parseAmount(resource, own);
+    const [text] = this.#bounds('Container', field === 'limits' ? 'default' : 'defaultRequest', resource);
     return text === undefined ? undefined : parseAmount(resource, text);
   }
 

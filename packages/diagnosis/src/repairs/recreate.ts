@@ -28,9 +28,8 @@ export function recreateCommands(object: KubeObject, change: Change): string {
   // The old pods of a Job stay, with their logs. A new StatefulSet adopts the old pods.
   const keepsPods = object.kind === 'Job' || object.kind === 'StatefulSet';
   const replace = `kubectl replace --force${keepsPods ? ' --cascade=orphan' : ''} -f ${file}`;
-  return [...prepare, [`${createCopy} --dry-run=server`, ...stepsBeforeDeletion(object), replace].join(' && ')].join(
-    '\n',
-  );
+  const steps = [`${createCopy} --dry-run=server`, ...stepsBeforeDeletion(object), replace];
+  return [...prepare, steps.join(' && ')].join('\n');
 }
 
 /** Formats a command that ends an object, after one that saves a manifest from which it can be created again. */
@@ -97,10 +96,8 @@ function localCommand(file: string, args: readonly string[]): string {
 /** The UID keeps a repair from overwriting the file of another one. The name needs no quotes. */
 function fileOf(object: KubeObject, extension: string): string {
   const { kind = '', metadata } = object;
-  return `${kind.toLowerCase()}-${shortName(object)}-${metadata.uid?.slice(0, 8)}.${extension}`.replaceAll(
-    /[^\w.-]/g,
-    '-',
-  );
+  const name = `${kind.toLowerCase()}-${shortName(object)}-${metadata.uid?.slice(0, 8)}.${extension}`;
+  return name.replaceAll(/[^\w.-]/g, '-');
 }
 
 function shortName({ metadata }: KubeObject): string {

@@ -27,8 +27,14 @@ export function typoCommands(
     for (const source of sourcesOf(spec, reference.kind)) {
       const field = ['name', 'secretName', 'claimName'].find((one) => source[one] === reference.name);
       if (field === undefined) continue;
-      if (reference.key === undefined) source[field] = meant;
-      else for (const item of [source, ...(source.items ?? [])]) if (item.key === wrong) item.key = meant;
+      if (reference.key === undefined) {
+        source[field] = meant;
+        continue;
+      }
+      // A variable has its key in the source itself, and a volume in the items.
+      for (const item of [source, ...(source.items ?? [])]) {
+        if (item.key === wrong) item.key = meant;
+      }
     }
   });
   return `${note(`If you meant ${meant}:`)}\n${commands}`;

@@ -70,7 +70,9 @@ function shareRoom(
   let left = room;
   for (const [index, container] of containers.toSorted((a, b) => requestOf(b) - requestOf(a)).entries()) {
     const share = Math.floor(left / (containers.length - index) / step) * step;
-    const wanted = share < Math.min(least, requestOf(container) || least) ? usual : Math.min(share, usual);
+    // If the share is too small to be useful, the repair raises the quota instead.
+    const isTooSmall = share < Math.min(least, requestOf(container) || least);
+    const wanted = isTooSmall ? usual : Math.min(share, usual);
     const amount =
       field === 'limits'
         ? Math.max(requestOf(container), Math.min(wanted, allowance.maxLimit(spec, container, resource)), step)

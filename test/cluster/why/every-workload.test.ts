@@ -1,4 +1,5 @@
-// Runs the repair of each fault of a pod on each kind of workload. Afterwards, a pod must be ready and no finding be left.
+// Runs the repair of each fault of a pod on each kind of workload.
+// Afterwards, a pod must be ready and no finding be left.
 import type { Pod } from '@wherry/api';
 import { isPodReady } from '@wherry/api/pod-logic';
 import { describe, expect, test } from 'vitest';

@@ -73,7 +73,8 @@ export const batch2: readonly Collected[] = [
     cause: /MODE/,
     steps: [
       app(env('MODE', 'a')),
-      'patch deployment/web --type=json -p [{"op":"add","path":"/spec/template/spec/containers/0/env/-","value":{"name":"MODE","value":"b"}}]',
+      'patch deployment/web --type=json -p ' +
+        '[{"op":"add","path":"/spec/template/spec/containers/0/env/-","value":{"name":"MODE","value":"b"}}]',
     ],
   },
   {

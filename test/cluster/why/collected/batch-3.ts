@@ -274,7 +274,8 @@ export const batch3: readonly Collected[] = [
     cause: /port 9090/,
     steps: [
       app(ports(80), { listen: [80] }),
-      'patch deployment/web -p {"spec":{"template":{"spec":{"containers":[{"name":"app","readinessProbe":{"httpGet":{"port":9090}}}]}}}}',
+      'patch deployment/web -p ' +
+        '{"spec":{"template":{"spec":{"containers":[{"name":"app","readinessProbe":{"httpGet":{"port":9090}}}]}}}}',
     ],
   },
   {

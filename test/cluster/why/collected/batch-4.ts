@@ -36,7 +36,8 @@ const denied = (account: string, request: string) =>
   deployment(
     'agent',
     busybox(
-      `while true; do echo 'forbidden: User "system:serviceaccount:shop:${account}" cannot list ${request}'; sleep 10; done`,
+      `while true; do echo 'forbidden: User "system:serviceaccount:shop:${account}" ` +
+        `cannot list ${request}'; sleep 10; done`,
       {},
       { serviceAccountName: account },
     ),
@@ -306,7 +307,8 @@ export const batch4: readonly Collected[] = [
       ...site,
       ingressClass,
       ingress('web', 80),
-      'annotate ingress web nginx.ingress.kubernetes.io/auth-type=basic nginx.ingress.kubernetes.io/auth-secret=passwords',
+      'annotate ingress web nginx.ingress.kubernetes.io/auth-type=basic ' +
+        'nginx.ingress.kubernetes.io/auth-secret=passwords',
     ],
   },
   {

@@ -43,7 +43,8 @@ export const ingressClass = object('networking.k8s.io/v1', 'IngressClass', 'edge
   spec: { controller: 'example.com/edge' },
 });
 export const forbidden = (resource: string) =>
-  `${resource} is forbidden: User "system:serviceaccount:shop:default" cannot list resource "${resource}" in API group "" in the namespace "shop"`;
+  `${resource} is forbidden: User "system:serviceaccount:shop:default" ` +
+  `cannot list resource "${resource}" in API group "" in the namespace "shop"`;
 export const onNode = (name: string) => ({ nodeSelector: { 'kubernetes.io/hostname': name } });
 export const autoscaler = (spec: object = {}, name = 'web') =>
   object('autoscaling/v2', 'HorizontalPodAutoscaler', name, {

@@ -21,7 +21,8 @@ const secure = (reference: object) => gateway({ protocol: 'HTTPS', tls: { certif
 const elsewhere = (from: string): Step[] => [
   'delete gateway main',
   ({ commands }) => commands.apply('edge', [gateway({ allowedRoutes: { namespaces: { from } } })]),
-  'patch gateway main -n edge --subresource=status --type=merge -p {"status":{"conditions":[{"type":"Programmed","status":"True"}]}}',
+  'patch gateway main -n edge --subresource=status --type=merge -p ' +
+    '{"status":{"conditions":[{"type":"Programmed","status":"True"}]}}',
 ];
 
 /** Returns the steps for a route that works, followed by those that break it. */

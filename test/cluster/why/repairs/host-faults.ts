@@ -5,6 +5,7 @@ import { web } from '../set-ups/set-up.ts';
 import { findRepair, runRepair } from './run-repair.ts';
 import {
   condition,
+  creates,
   inShell,
   passes,
   reports,
@@ -83,11 +84,7 @@ export const hostFaults = {
   'NoScheduler at all': {
     options: { scheduler: false },
     steps: [pod('web')],
-    after: [
-      inShell(
-        `echo '${JSON.stringify(object('v1', 'Binding', 'web', { target: { name: 'node-0' } }))}' | kubectl create -n shop -f -`,
-      ),
-    ],
+    after: [creates(object('v1', 'Binding', 'web', { target: { name: 'node-0' } }))],
   },
   StuckTerminating: { ...stalled([bound, 'delete pod web --wait=false']), after: [] },
   'NotReady without a report': stalled([bound, passes('10m')]),

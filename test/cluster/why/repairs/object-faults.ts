@@ -30,7 +30,16 @@ import {
 } from '../objects.ts';
 import { web } from '../set-ups/set-up.ts';
 import { api, key, settings } from './pod-faults.ts';
-import { hasCertificate, inShell, passes, privateRegistry, type Action, type Case, type FaultTable } from './steps.ts';
+import {
+  creates,
+  hasCertificate,
+  inShell,
+  passes,
+  privateRegistry,
+  type Action,
+  type Case,
+  type FaultTable,
+} from './steps.ts';
 
 const options = { programs: true };
 const cpu = { container: { resources: { requests: { cpu: '100m' } } } };
@@ -131,7 +140,11 @@ export const objectFaults = {
   },
   ContainerKeepsRunning: {
     steps: [job('web', { pod: { containers: [container('helper', sleeps), container('app', { args: ['true'] })] } })],
-    edit: String.raw`s/^      containers:/      initContainers:/; s/^        name: helper/&\n        restartPolicy: Always/; s/^      - args:/      containers:\n&/`,
+    edit: [
+      's/^      containers:/      initContainers:/',
+      String.raw`s/^        name: helper/&\n        restartPolicy: Always/`,
+      String.raw`s/^      - args:/      containers:\n&/`,
+    ].join('; '),
   },
   ScaledToZero: { steps: [web({}, { replicas: 0 })] },
   'ScaledToZero behind a Service': { steps: [web({}, { replicas: 0 }), service('web', 'web')] },
@@ -223,7 +236,7 @@ export const objectFaults = {
     after: [passes('1h')],
   },
   DuplicateVariable: {
-    steps: [inShell(`echo '${JSON.stringify(twice)}' | kubectl create -n shop -f -`)],
+    steps: [creates(twice)],
     after: [inShell('kubectl set env deployment/web --list -n shop | grep STAGE=new')],
   },
   NoIndexPage: {
@@ -534,15 +547,14 @@ export const objectFaults = {
   'Finalizer of a claim': { steps: [held(claim('data')), 'delete pvc data --wait=false'] },
   NamespaceStuck: {
     steps: [
-      inShell(
-        `echo '${JSON.stringify(object('v1', 'Namespace', 'old', { spec: { finalizers: ['example.com/clean-up'] } }))}' | kubectl create -f -`,
-      ),
+      creates(object('v1', 'Namespace', 'old', { spec: { finalizers: ['example.com/clean-up'] } })),
       'delete namespace old --wait=false',
     ],
     ask: '-A',
     after: [
       inShell(
-        'kubectl get namespace old -o json | grep -v clean-up | kubectl replace --raw /api/v1/namespaces/old/finalize -f -',
+        'kubectl get namespace old -o json | grep -v clean-up | ' +
+          'kubectl replace --raw /api/v1/namespaces/old/finalize -f -',
       ),
     ],
   },

@@ -44,6 +44,11 @@ export const inShell =
   ({ commands }) =>
     commands.repair('shop', script);
 
+/** Creates an object without applying it, which some kinds and duplicate keys do not allow. */
+export function creates(manifest: Manifest): Action {
+  return inShell(`echo '${JSON.stringify(manifest)}' | kubectl create -n shop -f -`);
+}
+
 /** Writes the status of an object, or of all objects of a type. */
 export function reports(target: string, status: object): Action {
   return async ({ commands }) => {

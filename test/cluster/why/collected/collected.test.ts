@@ -22,7 +22,8 @@ const missed = new Set([
 ]);
 
 describe.for(Object.entries({ batch1, batch2, batch3, batch4 }))('%s', ([title, batch]) => {
-  test.for(batch)('$name', async ({ name, cause, steps }) => {
+  // With $name in the title, vitest would shorten the names.
+  test.for(batch.map((setUp) => [setUp.name, setUp] as const))('%s', async ([name, { cause, steps }]) => {
     await using cluster = await startSimulated('5s', { programs: title === 'batch4' });
     const { commands, clock } = cluster;
     await cluster.prepare(steps);

@@ -5,10 +5,12 @@ const ladder = {
   apimachinery: [],
   api: ['apimachinery'],
   cel: ['apimachinery'],
-  diagnosis: ['api', 'apimachinery'],
+  'network-policy': ['api', 'apimachinery'],
+  diagnosis: ['network-policy', 'api', 'apimachinery'],
   client: ['api', 'apimachinery'],
   'command-line': ['client', 'api', 'apimachinery'],
   kubectl: ['command-line', 'client', 'api', 'apimachinery', 'streaming', 'pki'],
+  'api-commands': ['kubectl', 'diagnosis', 'command-line', 'client', 'api', 'apimachinery'],
   raft: [],
   store: ['raft'],
   pki: [],
@@ -114,7 +116,7 @@ const wherryRules = [
   })),
   {
     name: 'only-the-list-imports-commands',
-    from: { path: `${wherry}(?!(command-list|api-commands)\\.ts)`, pathNot: test },
+    from: { path: `${wherry}(?!command-list\\.ts)`, pathNot: test },
     to: { path: `${wherry}commands/.*-command\\.ts$` },
   },
   {
@@ -138,6 +140,7 @@ module.exports = {
       from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|playground|site|npm-package|compose)/' },
       to: { path: '^apps/', pathNot: '^apps/$1/' },
     },
+    { name: 'the-playground-has-no-host', severity: 'error', from: { path: '^apps/playground/' }, to: { path: '^apps/wherry/' } },
     { name: 'packages-do-not-import-apps', severity: 'error', from: { path: '^packages/' }, to: { path: '^apps/' } },
     {
       name: 'a-suite-imports-no-other-suite',
@@ -238,13 +241,13 @@ module.exports = {
     {
       name: 'no-io-in-api-and-apimachinery',
       severity: 'error',
-      from: { path: '^packages/((api|apimachinery)/src/|basics/src/(ip|duration)\\.ts)', pathNot: '\\.test\\.ts$' },
+      from: { path: '^packages/((api|apimachinery|network-policy)/src/|basics/src/(ip|duration)\\.ts)', pathNot: '\\.test\\.ts$' },
       to: { dependencyTypes: ['core'] },
     },
     {
       name: 'no-io-through-basics',
       severity: 'error',
-      from: { path: '^packages/(api|apimachinery)/src/', pathNot: '\\.test\\.ts$' },
+      from: { path: '^packages/(api|apimachinery|network-policy)/src/', pathNot: '\\.test\\.ts$' },
       to: { path: '^packages/basics/', pathNot: '/(ip|duration)\\.ts$' },
     },
     {

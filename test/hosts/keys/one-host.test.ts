@@ -1,3 +1,4 @@
+// These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
 import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -133,7 +134,7 @@ test('the kubeconfig of the released version works until the last step of a rota
   expect(await eventually('the host is healthy', () => owner('status'))).not.toContain('still count');
 }, 900_000);
 
-test('then the kubeconfig of the administrator can be taken back, also after its binding was deleted', async () => {
+test('then the kubeconfig of the administrator can be revoked, also after its binding was deleted', async () => {
   const copies = [keep(readFileSync(admin, 'utf8'))];
   await owner('user remove kubernetes-admin');
   copies.push(keep(readFileSync(admin, 'utf8')));

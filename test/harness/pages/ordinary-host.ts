@@ -17,10 +17,11 @@ const replacements: readonly { find: RegExp | string; show: string }[] = [
   // The builds of the kernel and of Wherry.
   { find: /(?<=^kernel +ok +[\d.]+)-\S+/g, show: '' },
   { find: / \(commit [^)]+\)/g, show: '' },
-  // A bootstrap token, a certificate key, and the token of a service account.
+  // A bootstrap token, a certificate key, and the tokens of a service account and of the dashboard.
   { find: /\b[a-z0-9]{6}\.[a-z0-9]{16}\b/g, show: 'abcdef.0123456789abcdef' },
   { find: /(?<=--certificate-key[ =])[0-9a-f]{64}/g, show: '0123456789abcdef'.repeat(4) },
   { find: /\b(eyJ[\w-]{17})[\w-]*\.[\w-]+\.[\w-]+/g, show: '$1...' },
+  { find: /(?<=\?token=)[\w-]+/g, show: '0123456789abcdef' },
 ];
 
 /** Tests often run in a container without this capability. An ordinary host gets no warning about it. */

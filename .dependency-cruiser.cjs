@@ -140,7 +140,12 @@ module.exports = {
       from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|playground|npm-package|compose)/' },
       to: { path: '^apps/', pathNot: '^apps/$1/' },
     },
-    { name: 'the-playground-has-no-host', severity: 'error', from: { path: '^apps/playground/' }, to: { path: '^apps/wherry/' } },
+    {
+      name: 'the-playground-has-no-host',
+      severity: 'error',
+      from: { path: '^apps/playground/' },
+      to: { path: '^apps/wherry/' },
+    },
     { name: 'packages-do-not-import-apps', severity: 'error', from: { path: '^packages/' }, to: { path: '^apps/' } },
     {
       name: 'a-suite-imports-no-other-suite',
@@ -160,7 +165,12 @@ module.exports = {
       from: { path: '^(apps|packages)/' },
       to: { path: '^test/harness/', dependencyTypes: ['local'], dependencyTypesNot: ['aliased'] },
     },
-    { name: 'examples-import-only-packages', severity: 'error', from: { path: '^examples/' }, to: { path: '^(apps|test)/' } },
+    {
+      name: 'examples-import-only-packages',
+      severity: 'error',
+      from: { path: '^examples/' },
+      to: { path: '^(apps|test)/' },
+    },
     ...Object.entries(ladder).map(([name, allowed]) => ({
       name: `ladder-${name}`,
       severity: 'error',
@@ -236,12 +246,18 @@ module.exports = {
       comment: 'wherry etcd: the messages of the etcd v3 API, backups and data directories; never a running store.',
       severity: 'error',
       from: { path: '^apps/(wherry|compose)/' },
-      to: { path: '^packages/store/', pathNot: '^packages/store/src/(etcd-proto/|(backup(-files|-directory)?|first-start)\\.ts$)' },
+      to: {
+        path: '^packages/store/',
+        pathNot: '^packages/store/src/(etcd-proto/|(backup(-files|-directory)?|first-start)\\.ts$)',
+      },
     },
     {
       name: 'no-io-in-api-and-apimachinery',
       severity: 'error',
-      from: { path: '^packages/((api|apimachinery|network-policy)/src/|basics/src/(ip|duration)\\.ts)', pathNot: '\\.test\\.ts$' },
+      from: {
+        path: '^packages/((api|apimachinery|network-policy)/src/|basics/src/(ip|duration)\\.ts)',
+        pathNot: '\\.test\\.ts$',
+      },
       to: { dependencyTypes: ['core'] },
     },
     {
@@ -256,11 +272,14 @@ module.exports = {
       from: { path: '^(apps|packages)/', pathNot: [test, '/tracing/'] },
       to: { path: '^(packages|apps/apiserver/src)/tracing/', dependencyTypesNot: ['dynamic-import', 'type-only'] },
     },
-    { name: 'no-deep-paths', severity: 'error', from: {}, to: { path: '^packages/[^/]+/src/', pathNot: '^packages/[^/]+/src/', dependencyTypes: ['npm'] } },
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,
-    enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default'], extensions: ['.ts', '.js', '.cjs', '.mjs', '.json'] },
+    enhancedResolveOptions: {
+      exportsFields: ['exports'],
+      conditionNames: ['import', 'node', 'default'],
+      extensions: ['.ts', '.js', '.cjs', '.mjs', '.json'],
+    },
   },
 };

@@ -137,7 +137,7 @@ export const clusterSuites: readonly Suite[] = [
     level: 'all',
     minutes: 6,
     files: 'test/cluster/why/real/!(upstream).test.ts',
-    covers: ['packages/diagnosis', 'apps/wherry/src/commands/explain', 'apps/standalone'],
+    covers: ['packages/diagnosis', 'packages/api-commands', 'apps/standalone'],
     ...oneHost,
     programs: ['helm'],
   },

@@ -20,7 +20,7 @@ export const networkSuites: readonly Suite[] = [
     level: 'all',
     minutes: 5,
     files: 'test/network/packets/*.test.ts',
-    covers: ['apps/{kube-proxy,cloud-controller-manager}'],
+    covers: ['apps/{kube-proxy,cloud-controller-manager}', 'packages/network-policy'],
   },
   {
     name: 'packets-upstream',

@@ -178,7 +178,7 @@ export class Session implements AsyncDisposable {
       loaded = { config, namespace: 'default', context: '', raw: {} };
     }
     const config = await this.#withPlugin(await overrideConfig(loaded.config, flags));
-    const userAgent = `${this.#io.program ?? 'wherry'}/${kubernetesVersion}`;
+    const userAgent = `${this.#io.program ?? 'wherry'}/v${kubernetesVersion.short}`;
     return { config: { ...config, userAgent }, namespace: loaded.namespace };
   }
 

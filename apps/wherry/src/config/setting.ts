@@ -24,7 +24,7 @@ interface SettingOfType<T extends SettingType> {
   /** The value that is stored if the owner gives none. */
   readonly default?: Values[T];
   /** The allowed values, and the flag of `wherry init` that the error for other values names. */
-  readonly choice?: { readonly flag: string; readonly values: readonly Values[T][] };
+  readonly choice?: { readonly flag: string; readonly values: readonly string[] };
   /** Returns the reason why a value is invalid. */
   check?(value: Values[T]): string | undefined;
 }
@@ -92,7 +92,7 @@ export function valueProblems(values: object, rows: readonly SettingRow[]): stri
   return rows.flatMap((row) => {
     const value = valueAt(values, row);
     if (value === undefined) return [];
-    if (row.choice?.values.includes(value) === false)
+    if (typeof value === 'string' && row.choice?.values.includes(value) === false)
       return `${row.choice.flag}: ${JSON.stringify(value)} is not one of ${row.choice.values.join(', ')}`;
     const reason = row.check?.(value);
     return reason === undefined ? [] : `${row.name ?? row.path.join('.')}: ${reason}`;

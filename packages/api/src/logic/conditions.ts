@@ -1,5 +1,4 @@
 import type { Condition } from '@wherry/apimachinery';
-import type { Node } from '../types/core/node.ts';
 import type { Pod } from '../types/core/pod.ts';
 import type { PodDisruptionBudgetStatus } from '../types/policy.ts';
 
@@ -41,7 +40,9 @@ export function isPodReady(pod: Pick<Pod, 'status'> | undefined): boolean {
   return readyCondition(pod)?.status === 'True';
 }
 
-export function isNodeReady(node: Pick<Node, 'status'> | undefined): boolean {
+export function isNodeReady(
+  node: WithConditions<{ readonly type: string; readonly status: string }> | undefined,
+): boolean {
   return readyCondition(node)?.status === 'True';
 }
 

@@ -1,3 +1,4 @@
+// These tests depend on their order: the pages of a version share one cluster.
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { startCluster, type Cluster } from '@wherry/standalone';
@@ -87,8 +88,10 @@ describeReleased('commands from the documents of a released version, on a standa
 
   test.each(pages)('$page does what it says', { timeout: timeoutMs }, async ({ page, sections, before }) => {
     if (before !== undefined) await run(before);
-    const includes = ({ section, text, output = '' }: Block): boolean =>
-      sections?.includes(section) !== false && !host.test(text + output) && text.trim() !== afterDockerKill;
+    const includes = ({ section, text, output }: Block): boolean =>
+      sections?.includes(section) !== false &&
+      !host.test(text + (output?.pattern ?? '')) &&
+      text.trim() !== afterDockerKill;
     await runPage(files.path(page), { reader: () => reader, includes });
   });
 });

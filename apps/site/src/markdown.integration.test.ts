@@ -30,7 +30,7 @@ test('each link between pages leads to a page and an anchor of the site', async 
 });
 
 test.each([
-  ['{{ .name }} and `{{end}}`', '&#123;&#123; .name }} and <code>&#123;&#123;end}}</code>'],
+  ['{{ .name }} and `{{end}}`', '&#123;&#123; .name }} and <code class="short">&#123;&#123;end}}</code>'],
   ['<name> is a pod/<name>', '<p>&lt;name&gt; is a pod/&lt;name&gt;</p>'],
   ['fd00:100::1 in apps/{a,b}', '<p>fd00:100::1 in apps/{a,b}</p>'],
   ['a<!-- not run -->b', '<p>ab</p>'],

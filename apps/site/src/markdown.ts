@@ -21,6 +21,7 @@ export function markdownOptions(repository: Repository | undefined): MarkdownOpt
       rewriteLinks(markdown, repository);
       drawDiagrams(markdown);
       labelCells(markdown);
+      markShortCode(markdown);
     },
   };
 }
@@ -61,6 +62,14 @@ function labelCells(markdown: MarkdownRenderer): void {
         column = (column + 1) % headings.length;
       }
     }
+  });
+}
+
+/** The theme keeps short code on one line, because a browser would break `--name` after its hyphens. */
+function markShortCode(markdown: MarkdownRenderer): void {
+  markdown.core.ruler.push('short-code', ({ tokens }) => {
+    for (const token of tokens.flatMap(({ children }) => children ?? []))
+      if (token.type === 'code_inline' && token.content.length <= 18) token.attrSet('class', 'short');
   });
 }
 

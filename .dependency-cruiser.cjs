@@ -5,10 +5,12 @@ const ladder = {
   apimachinery: [],
   api: ['apimachinery'],
   cel: ['apimachinery'],
-  diagnosis: ['api', 'apimachinery'],
+  'network-policy': ['api', 'apimachinery'],
+  diagnosis: ['network-policy', 'api', 'apimachinery'],
   client: ['api', 'apimachinery'],
   'command-line': ['client', 'api', 'apimachinery'],
   kubectl: ['command-line', 'client', 'api', 'apimachinery', 'streaming', 'pki'],
+  'api-commands': ['kubectl', 'diagnosis', 'command-line', 'client', 'api', 'apimachinery'],
   raft: [],
   store: ['raft'],
   pki: [],
@@ -114,7 +116,7 @@ const wherryRules = [
   })),
   {
     name: 'only-the-list-imports-commands',
-    from: { path: `${wherry}(?!(command-list|api-commands)\\.ts)`, pathNot: test },
+    from: { path: `${wherry}(?!command-list\\.ts)`, pathNot: test },
     to: { path: `${wherry}commands/.*-command\\.ts$` },
   },
   {
@@ -138,6 +140,12 @@ module.exports = {
       from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|playground|site|npm-package|compose)/' },
       to: { path: '^apps/', pathNot: '^apps/$1/' },
     },
+    {
+      name: 'the-playground-has-no-host',
+      severity: 'error',
+      from: { path: '^apps/playground/' },
+      to: { path: '^apps/wherry/' },
+    },
     { name: 'packages-do-not-import-apps', severity: 'error', from: { path: '^packages/' }, to: { path: '^apps/' } },
     {
       name: 'a-suite-imports-no-other-suite',
@@ -157,7 +165,12 @@ module.exports = {
       from: { path: '^(apps|packages)/' },
       to: { path: '^test/harness/', dependencyTypes: ['local'], dependencyTypesNot: ['aliased'] },
     },
-    { name: 'examples-import-only-packages', severity: 'error', from: { path: '^examples/' }, to: { path: '^(apps|test)/' } },
+    {
+      name: 'examples-import-only-packages',
+      severity: 'error',
+      from: { path: '^examples/' },
+      to: { path: '^(apps|test)/' },
+    },
     ...Object.entries(ladder).map(([name, allowed]) => ({
       name: `ladder-${name}`,
       severity: 'error',
@@ -233,18 +246,24 @@ module.exports = {
       comment: 'wherry etcd: the messages of the etcd v3 API, backups and data directories; never a running store.',
       severity: 'error',
       from: { path: '^apps/(wherry|compose)/' },
-      to: { path: '^packages/store/', pathNot: '^packages/store/src/(etcd-proto/|(backup(-files|-directory)?|first-start)\\.ts$)' },
+      to: {
+        path: '^packages/store/',
+        pathNot: '^packages/store/src/(etcd-proto/|(backup(-files|-directory)?|first-start)\\.ts$)',
+      },
     },
     {
       name: 'no-io-in-api-and-apimachinery',
       severity: 'error',
-      from: { path: '^packages/((api|apimachinery)/src/|basics/src/(ip|duration)\\.ts)', pathNot: '\\.test\\.ts$' },
+      from: {
+        path: '^packages/((api|apimachinery|network-policy)/src/|basics/src/(ip|duration)\\.ts)',
+        pathNot: '\\.test\\.ts$',
+      },
       to: { dependencyTypes: ['core'] },
     },
     {
       name: 'no-io-through-basics',
       severity: 'error',
-      from: { path: '^packages/(api|apimachinery)/src/', pathNot: '\\.test\\.ts$' },
+      from: { path: '^packages/(api|apimachinery|network-policy)/src/', pathNot: '\\.test\\.ts$' },
       to: { path: '^packages/basics/', pathNot: '/(ip|duration)\\.ts$' },
     },
     {
@@ -253,11 +272,14 @@ module.exports = {
       from: { path: '^(apps|packages)/', pathNot: [test, '/tracing/'] },
       to: { path: '^(packages|apps/apiserver/src)/tracing/', dependencyTypesNot: ['dynamic-import', 'type-only'] },
     },
-    { name: 'no-deep-paths', severity: 'error', from: {}, to: { path: '^packages/[^/]+/src/', pathNot: '^packages/[^/]+/src/', dependencyTypes: ['npm'] } },
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,
-    enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default'], extensions: ['.ts', '.js', '.cjs', '.mjs', '.json'] },
+    enhancedResolveOptions: {
+      exportsFields: ['exports'],
+      conditionNames: ['import', 'node', 'default'],
+      extensions: ['.ts', '.js', '.cjs', '.mjs', '.json'],
+    },
   },
 };

@@ -1,7 +1,6 @@
 import type { CommandEntry, Io } from '@wherry/command-line';
 import { kubectlCommands } from '@wherry/kubectl';
-import { explainCommands } from './api-commands.ts';
-import { withHistory } from './commands/history/with-history.ts';
+import { explainCommands, withHistory } from '@wherry/api-commands';
 
 /** Commands that create, operate and remove clusters. */
 export const clusterCommands: readonly CommandEntry[] = [
@@ -67,7 +66,7 @@ export const clusterCommands: readonly CommandEntry[] = [
   },
   {
     name: 'user',
-    summary: 'Give out kubeconfigs to people, and take them back',
+    summary: 'Give out kubeconfigs to people, and revoke them',
     load: async () => (await import('./commands/operate/user-command.ts')).userCommand,
   },
   {

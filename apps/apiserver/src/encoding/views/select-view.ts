@@ -99,14 +99,9 @@ function offerOf(served: Served, offered: readonly MediaType[]): SupportedFormat
     allows(mediaType, transform) {
       if (mediaType !== protobufMediaType) return true;
       // Custom resources have no protobuf encoding, but PartialObjectMetadata has one.
-      return transform === undefined ? !isCustom(served) : transform.as !== 'Table';
+      return transform === undefined ? !served.resource.custom : transform.as !== 'Table';
     },
   };
-}
-
-/** Returns true for custom resources. The schemas of built-in kinds have IDs that begin with `io.k8s.`. */
-function isCustom(served: Served): boolean {
-  return !served.resource.schema.id.startsWith('io.k8s.');
 }
 
 function createViewOf<V extends ObjectView>(
@@ -124,7 +119,8 @@ function createViewOf<V extends ObjectView>(
     return create(partialForms.get(version)!);
   }
   const include = includeObjectOf(context);
-  const object = include === 'None' ? undefined : include === 'Object' ? form : partialForms.get(version)!;
+  const included = include === 'Object' ? form : partialForms.get(version);
+  const object = include === 'None' ? undefined : included;
   // The ages in a list are calculated for the time of the request, and those in a watch for the time of the event.
   const now = reading === 'watch' ? context.clock : () => context.now;
   return create(createTableForm(served, rows, { version, now, include, object }));

@@ -35,6 +35,7 @@ import { playHint, requireRootOnLinux } from '../../host/requirements.ts';
 import { countControlPlanes } from '../../host/store-folders.ts';
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
 import { chooseUpRuntime, ensurePrograms, ensureRuntime, runtimeTitle } from '../../runtimes/ensure-runtime.ts';
+import { unusedDirectoryWarning } from '../../store/backups/schedule.ts';
 import { describeStoreStatus } from '../../store/join-store.ts';
 import { requireStore } from '../../store/missing-store.ts';
 import { requireFurtherStores } from '../../store/read-store.ts';
@@ -76,7 +77,8 @@ export interface UpOptions {
 export async function up(options: UpOptions): Promise<void> {
   requireRootOnLinux('up');
   const paths = clusterPaths(options.home);
-  failOnProblems([multiHostConflict(readJoinedHost(paths)) ?? []].flat());
+  const conflict = multiHostConflict(readJoinedHost(paths));
+  if (conflict !== undefined) failOnProblems([conflict]);
   requireStore(paths);
   await repairBeforeUp(paths, options);
   const existingCount = countControlPlanes(paths);
@@ -125,6 +127,8 @@ export async function up(options: UpOptions): Promise<void> {
   await startDaemons(context, ['controller-manager', 'scheduler', 'kubelet', 'kube-proxy']);
   // Settings with which a daemon does not start are not used again.
   updateHost(paths, host);
+  const backupWarning = unusedDirectoryWarning(paths, host);
+  if (backupWarning !== undefined) progress.warn(backupWarning);
   if (controlPlanes > 1) await progress.step('store', () => describeStoreStatus(paths));
   await using admin = hostAdminClient(paths);
   await waitForNode(context, admin);
@@ -178,7 +182,8 @@ async function runDemo(
 
 function nextSteps(kubeconfig: string, demo: boolean): string {
   const command = userFacingCommand();
-  const [up, down] = isBundle ? [`${command} up`, `${command} down`] : ['scripts/up', 'scripts/down'];
+  const up = isBundle ? `${command} up` : 'scripts/up';
+  const down = isBundle ? `${command} down` : 'scripts/down';
   const tries = [
     'kubectl get nodes,pods,services -A     # context "wherry" in ' + kubeconfig,
     `${`${command} get pods -A -w`.padEnd(38)} # Wherry's own CLI, with the commands and flags of kubectl`,

@@ -34,6 +34,7 @@ const thirdParty = {
 /** Packages of Wherry that do no I/O and need only what browsers have. */
 const ownPackages = {
   '@wherry/api/pod-logic': '/packages/api/src/logic/pod-logic.ts',
+  '@wherry/api/rbac': '/packages/api/src/logic/rbac.ts',
   '@wherry/apimachinery': '/packages/apimachinery/src/index.ts',
   '@wherry/apimachinery/metadata-fields': '/packages/apimachinery/src/metadata-fields.ts',
   '@wherry/basics/compare': '/packages/basics/src/compare.ts',

@@ -119,6 +119,8 @@ test.each([
   ['how to upgrade', 'versions'],
   ['rotati', 'ca-rotation'],
   ['--max-pods', 'daemon-flags'],
+  ['firewall ports', 'several-hosts'],
+  ['HPA', 'add-ons'],
   ['GPU', 'devices'],
   ['wiregard', 'wireguard'],
 ])('a search for "%s" finds %s.md first', async (query, name) => {

@@ -133,6 +133,8 @@ test('the mode none removes the rules of another mode, closes the loopback addre
   const proxy = start('--proxy-mode=none');
   await until(installed, (text) => text === '');
   expect(on('node1').run('cat', '/proc/sys/net/ipv4/conf/all/route_localnet')).toBe('0\n');
-  expect(on('node1').run('curl', '-sf', 'http://127.0.0.1:10256/healthz')).toContain('lastUpdated');
+  // The old rules go during the first sync, and the daemon is healthy only after it.
+  const health = await eventually(() => on('node1').run('curl', '-sf', 'http://127.0.0.1:10256/healthz'));
+  expect(health).toContain('lastUpdated');
   expect(await exitCodeOf(proxy, 'SIGTERM')).toBe(0);
 });

@@ -116,7 +116,7 @@ describe.each(['containerd-2.1', 'docker'])('wherry up with %s', (name) => {
     const text = `mirrors:\n  docker.io:\n    endpoint: [https://${host}]\nconfigs:\n  "${host}":\n    tls: {ca_file: ${pem}}\n`;
     writeFileSync(file, text.replace('endpoint', 'endpoints'));
     expect((await run(wherry, ['registries'], options)).stderr).toBe(
-      `error: ${file}: unknown field "mirrors[docker.io].endpoints"\n`,
+      `error: ${file}: unknown field "mirrors[docker.io].endpoints" (mirrors[docker.io] has endpoint)\n`,
     );
     writeFileSync(file, text);
     const folder = `/etc/${runtime}/certs.d`;

@@ -7,7 +7,7 @@ import { RestClient } from '@wherry/client';
 import { createCa, ensureClusterPki, ensureEtcdPki } from '@wherry/pki';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '@wherry/harness/control-plane/simulated-cluster';
-import { evaluateClocks } from '../../checks/host/evaluate-host.ts';
+import { evaluateClocks } from '../../checks/host/check-clock.ts';
 import type { ClockDifference } from '../../host/clock.ts';
 import { ensureBootstrapObjects } from './bootstrap-objects.ts';
 import { caCertHash } from './ca-cert-hash.ts';

@@ -11,7 +11,7 @@ import { formatClusterStatus } from '../../commands/inspect/status-text.ts';
 import type { DaemonManager, DaemonState } from '../../daemons/managers/daemon-manager.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import { evaluateClocks } from '../host/evaluate-host.ts';
+import { evaluateClocks } from '../host/check-clock.ts';
 import { nodeHealth } from './check-leaders-and-nodes.ts';
 import { type ClusterStatus, clusterStatus, statusProblems } from './cluster-status.ts';
 import { gatherClocks } from './gather-clocks.ts';

@@ -3,7 +3,8 @@ import type { Finding } from '../../host/finding.ts';
 import { whyUnusable } from '../../runtimes/engine-facts.ts';
 import { healthyHost } from '../../testing/healthy-host.ts';
 import type { HostFacts } from '../facts/host-facts.ts';
-import { evaluateClocks, evaluateHost } from './evaluate-host.ts';
+import { evaluateClocks } from './check-clock.ts';
+import { evaluateHost } from './evaluate-host.ts';
 
 const gib = 1 << 30;
 

@@ -1,10 +1,12 @@
 import { familyOf, shellWord } from '@wherry/basics';
-import type { ClockDifference, UnknownClock } from '../../host/clock.ts';
 import { finding, onlyRootMessage, type Finding } from '../../host/finding.ts';
 import { installHint } from '../../host/packages.ts';
 import { liveRestoreRemedy } from '../../runtimes/docker-configuration.ts';
 import { type HostFacts, requiredPrograms } from '../facts/host-facts.ts';
+import { checkCgroups } from './check-cgroups.ts';
+import { checkClock } from './check-clock.ts';
 import { checkCri } from './check-cri.ts';
+import { checkSeLinux } from './check-selinux.ts';
 
 /** Numbers of Linux capabilities, see capabilities(7). */
 const capability = { NET_ADMIN: 12n, SYS_ADMIN: 21n, SYS_RESOURCE: 24n } as const;
@@ -21,10 +23,6 @@ const minMemoryBytes = { 'control-plane': 0.9 * gib, worker: 0.45 * gib };
 const minMtu = 1280;
 /** Size of the headers of a VXLAN packet, by the family of the node's address. */
 const vxlanBytesByFamily = { 4: 50, 6: 70 };
-const maxClockDifferenceMs = 2_000;
-/** Clock difference above which certificates and leases are unreliable. */
-const fatalClockDifferenceMs = 60_000;
-const earliestValidTime = Date.UTC(2026, 0, 1);
 
 /** Checks the facts about a host that matter in every cluster. The findings have the order in which they are shown. */
 export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker'): Finding[] {
@@ -85,16 +83,6 @@ function checkCapabilities({ capabilities, root: isRoot }: HostFacts): Finding {
     found: 'all required capabilities',
     problem: 'missing CAP_SYS_RESOURCE: privileged pods start only with containerd, and OOM scores cannot be lowered',
     remedy: 'if you need privileged pods, grant CAP_SYS_RESOURCE to this host or container',
-  });
-}
-
-function checkCgroups({ cgroup }: HostFacts): Finding {
-  const missing = ['cpu', 'memory', 'pids'].filter((controller) => !cgroup.controllers.includes(controller));
-  return finding('cgroups', missing.length === 0, {
-    found: `v${cgroup.version}`,
-    fatal: missing.includes('memory') || missing.includes('cpu'),
-    problem: `missing cgroup v${cgroup.version} controllers: ${missing.join(', ')}; resource limits of pods cannot be enforced`,
-    remedy: 'enable them on the kernel command line (cgroup_enable=memory) and reboot',
   });
 }
 
@@ -227,12 +215,6 @@ function checkSwappedSecrets({ canSwapSecrets, memory, kernel }: HostFacts): Fin
   return isAtRisk ? [{ check: 'Secrets', ok: false, fatal: false, problem, remedy }] : [];
 }
 
-function checkSeLinux({ enforcesSeLinux }: HostFacts): Finding[] {
-  const problem = 'SELinux is enforcing, and persistent volumes get no labels: pods may be denied access to them';
-  const remedy = 'label their folders with "chcon -R -t container_file_t", or run "setenforce 0"';
-  return enforcesSeLinux ? [{ check: 'SELinux', ok: false, fatal: false, problem, remedy }] : [];
-}
-
 function checkDisks({ disks: all, evictsForDisk }: HostFacts): Finding[] {
   return all.map(({ path, freeBytes, totalBytes, hasImages }) => {
     const minShare = hasImages && evictsForDisk ? minFreeShare.images : minFreeShare.data;
@@ -282,34 +264,6 @@ function checkAddress({ node: { ip }, links }: HostFacts): Finding {
     found: `${ip} on ${name}, MTU ${Number.isNaN(mtu) ? 'unknown' : mtu}`,
     problem: `the MTU of ${name} is ${mtu}: with vxlan, pods have an MTU of ${mtu - vxlanBytes}, and ${minMtu} is the minimum`,
     remedy: `increase the MTU (ip link set dev ${shellWord(name)} mtu 1500), or use the pod network backend host-gw`,
-  });
-}
-
-function checkClock(now: Date): Finding {
-  return finding('clock', now.getTime() >= earliestValidTime, {
-    found: now.toISOString(),
-    fatal: true,
-    problem: `the clock of this host is wrong (${now.toISOString()}): certificates created now would not be valid`,
-    remedy: 'synchronize the clock with "timedatectl set-ntp true"',
-  });
-}
-
-export function evaluateClocks(clocks: readonly (ClockDifference | UnknownClock)[]): Finding[] {
-  return clocks.map((clock) => {
-    const { source } = clock;
-    if ('problem' in clock) {
-      const problem = `the clock of ${source} is unknown: ${clock.problem}`;
-      return finding(`clock of ${source}`, false, { problem, remedy: 'run "wherry status" for details' });
-    }
-    const { aheadMs, uncertaintyMs } = clock;
-    const differenceMs = Math.max(0, Math.abs(aheadMs) - uncertaintyMs);
-    const seconds = (differenceMs / 1000).toFixed(1);
-    return finding(`clock of ${source}`, differenceMs <= maxClockDifferenceMs, {
-      found: 'in sync with this host',
-      fatal: differenceMs > fatalClockDifferenceMs,
-      problem: `the clock of ${source} is ${seconds} s ${aheadMs > 0 ? 'ahead of' : 'behind'} the clock of this host`,
-      remedy: 'run "timedatectl set-ntp true" on both hosts',
-    });
   });
 }
 

@@ -12,7 +12,7 @@ import { checkMembership } from '../../checks/cluster/check-membership.ts';
 import { gatherClocks } from '../../checks/cluster/gather-clocks.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';
 import { checkMachine, checkMachineForCluster } from '../../checks/host/check-list.ts';
-import { evaluateClocks } from '../../checks/host/evaluate-host.ts';
+import { evaluateClocks } from '../../checks/host/check-clock.ts';
 import { type ClusterConfiguration, defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { type Host, requiredPorts } from '../../config/host.ts';

@@ -3,7 +3,7 @@ import { RestClient } from '@wherry/client';
 import { CliError, statusOf } from '@wherry/command-line';
 import { discoverClusterInfo } from '../../certs/bootstrap/discover.ts';
 import { blockingProblems, failOnProblems, warningTexts } from '../../checks/host-checks.ts';
-import { evaluateClocks } from '../../checks/host/evaluate-host.ts';
+import { evaluateClocks } from '../../checks/host/check-clock.ts';
 import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { clusterConfigurationKey, clusterConfigurationMapName } from '../../config/cluster-configuration.ts';
 import { parseClusterConfiguration } from '../../config/configuration-file.ts';

@@ -22,7 +22,7 @@ import { progressPath } from '../../certs/rotation/stages.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { findDamagedCredentials } from '../../checks/files/damaged-credentials.ts';
 import { blockingProblems, failOnProblems, newAddressProblems } from '../../checks/host-checks.ts';
-import { evaluateClocks } from '../../checks/host/evaluate-host.ts';
+import { evaluateClocks } from '../../checks/host/check-clock.ts';
 import { parseEndpoint } from '../../config/cluster-configuration.ts';
 import type { Host } from '../../config/host.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readTextFile } from '@wherry/basics';
 import { type Invocation, openEditor } from '@wherry/command-line';
+import { escapeFileName } from '../file-name.ts';
 import { parseManifests } from './manifests.ts';
 import type { ResourceInfo } from './read-objects.ts';
 import type { Unstructured } from './unstructured.ts';
@@ -21,7 +22,7 @@ export async function editObjectText(
 ): Promise<Unstructured | undefined> {
   const directory = await mkdtemp(join(tmpdir(), 'wherry-edit-'));
   try {
-    const file = join(directory, `${info.resource.plural}-${info.name}.yaml`);
+    const file = join(directory, escapeFileName(`${info.resource.plural}-${info.name}.yaml`));
     await writeFile(file, header + text, { mode: 0o600 });
     await openEditor(invocation.io, file);
     const edited = withoutComments(await readTextFile(file));

@@ -16,6 +16,7 @@ import {
   throwCollected,
   addSourceToError,
 } from '@wherry/command-line';
+import { escapeFileName } from '../../file-name.ts';
 import { sortKeys } from '../../json.ts';
 import { withoutManagedFields } from '../../printing/printer.ts';
 import { toYaml } from '../../printing/yaml.ts';
@@ -135,7 +136,7 @@ async function diffObjects(invocation: Invocation<typeof diffFlags>): Promise<vo
     ] as const)
       if (object)
         writeFileSync(
-          join(folder, fileNameOf(info)),
+          join(folder, escapeFileName(fileNameOf(info))),
           toYaml(flags['show-managed-fields'] ? object : withoutManagedFields(object)),
         );
   }

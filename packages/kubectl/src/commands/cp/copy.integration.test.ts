@@ -147,7 +147,7 @@ describe('a tar archive from a container', () => {
     symlinkSync(join(outside, 'kept'), join(target, 'file'));
     const warnings = await unpack(tar({ name: 'tmp/x/away/a', data: 'bad' }, { name: 'tmp/x/away/sub/', type: '5' }));
     expect(warnings.match(/outside target/g)).toHaveLength(2);
-    await expect(unpack(tar({ name: 'tmp/x/file', data: 'bad' }))).rejects.toThrow('ELOOP');
+    await expect(unpack(tar({ name: 'tmp/x/file', data: 'bad' }))).rejects.toThrow('file is a symbolic link');
     expect(readdirSync(outside)).toEqual(['kept']);
     expect(readFileSync(join(outside, 'kept'), 'utf8')).toBe('kept');
   });

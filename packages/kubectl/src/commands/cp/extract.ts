@@ -1,6 +1,7 @@
-import { constants } from 'node:fs';
+import { constants, lstatSync } from 'node:fs';
 import { mkdir, open, realpath } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
+import { CliError } from '@wherry/command-line';
 import { readTar, type TarEntry, TarError } from './tar-reader.ts';
 
 export interface ExtractTarOptions {
@@ -88,6 +89,9 @@ async function makeDirectoryInside(
 
 /** Writes a file. An existing link at its path is followed only if it is the target that the user specified. */
 async function writeEntry(entry: TarEntry, path: string, isTarget: boolean): Promise<void> {
+  // Windows has no O_NOFOLLOW.
+  if (!isTarget && lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink())
+    throw new CliError(`${path} is a symbolic link. Remove it, or copy to another folder`);
   const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | (isTarget ? 0 : constants.O_NOFOLLOW);
   await using handle = await open(path, flags, 0o666);
   await handle.writeFile(entry.body());

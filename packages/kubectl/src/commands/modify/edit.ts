@@ -13,6 +13,7 @@ import {
   statusOf,
   string,
 } from '@wherry/command-line';
+import { escapeFileName } from '../../file-name.ts';
 import { toJson } from '../../json.ts';
 import { toKyaml } from '../../printing/kyaml.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
@@ -70,7 +71,7 @@ async function editObject(
   const { flags } = invocation;
   const asJson = flags.output === 'json';
   const directory = await mkdtemp(join(tmpdir(), 'wherry-edit-'));
-  const file = join(directory, `${info.resource.plural}-${info.name}.${asJson ? 'json' : 'yaml'}`);
+  const file = join(directory, escapeFileName(`${info.resource.plural}-${info.name}.${asJson ? 'json' : 'yaml'}`));
   const formatYaml = flags.output === 'kyaml' ? toKyaml : toYaml;
   let body = asJson ? toJson(original) : formatYaml(original);
   let problem = '';

@@ -1,3 +1,4 @@
+# Tests the npm package, `play` and the commands of kubectl on macOS and Windows. The suite `package` does so on Linux.
 name: package
 
 on:
@@ -32,4 +33,6 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --ignore-scripts
+      # On Windows, the bash of Git puts `diff` on the PATH.
       - run: node apps/npm-package/src/package-test.ts
+        shell: bash

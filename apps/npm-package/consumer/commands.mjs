@@ -20,7 +20,6 @@ await wherry('apply', '-f', 'web.yaml');
 await wherry('rollout', 'status', 'deployment/web');
 assert.match(await wherry('get', 'deployments'), /^web +2\/2 /m);
 await testDashboard();
-await testPlay();
 await testEnvtest();
 if (process.platform !== 'win32') await testCheckOperator();
 // This option reads a manifest from the package.
@@ -31,14 +30,6 @@ async function testDashboard() {
   const [line] = await once(createInterface({ input: dashboard.child.stdout }), 'line');
   const page = await fetch(new URL('/', /http:\S+/.exec(line)[0]));
   assert.match(await page.text(), /<html/);
-}
-
-async function testPlay() {
-  await using play = start(process.execPath, [command, 'play', '--json', '--programs', '-f', 'web.yaml']);
-  const [line] = await once(createInterface({ input: play.child.stdout }), 'line');
-  const kubeconfig = `--kubeconfig=${JSON.parse(line).kubeconfig}`;
-  await wherry('rollout', 'status', 'deployment/web', kubeconfig);
-  assert.match(await wherry('exec', 'deployment/web', kubeconfig, '--', 'sh', '-c', 'hostname | grep ^web'), /^web-/);
 }
 
 async function testCheckOperator() {

@@ -7,7 +7,7 @@ import { ProgramError, runProgram } from '@wherry/basics';
 
 /**
  * This program installs the npm package as its users do, from git and from the tarball of `npm pack`, each in an empty
- * folder. There it runs the example of the manual and the programs in ../consumer. It needs only Node, npm and git.
+ * folder. There it runs the example of the manual and the programs in ../consumer. It needs only Node, npm, git and diff.
  */
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const jest = 'jest@30.5.2';
@@ -43,6 +43,7 @@ async function testTarball(): Promise<void> {
   const folder = await install('tarball', tarball);
   await cp(join(root, 'apps/npm-package/consumer'), folder, { recursive: true });
   await step('commands', () => node(folder, 'commands.mjs'));
+  await step('play and kubectl', () => node(folder, 'play.mjs'));
   await step('CommonJS', () => node(folder, 'commonjs.cjs'));
   await step('types', () => checkTypes(folder));
   await step('Jest', async () => {

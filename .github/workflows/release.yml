@@ -38,6 +38,7 @@ jobs:
         with:
           persist-credentials: false
       - run: npm ci --ignore-scripts
+      # The installer get-wherry.sh gets its download address from GITHUB_SERVER_URL and GITHUB_REPOSITORY.
       - run: scripts/release "$RUNNER_TEMP/release"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
@@ -63,7 +64,7 @@ jobs:
         with:
           name: release
           path: release
-      - run: sha256sum --check SHA256SUMS
+      - run: sha256sum --check SHA256SUMS && grep -F get-wherry.sh SHA256SUMS
         working-directory: release
       # The release exists already if the tag was created on GitHub's page for releases.
       - run: |
@@ -73,3 +74,15 @@ jobs:
           else
             gh release create --verify-tag --notes-file notes.md --prerelease="$IS_PRERELEASE" "$GITHUB_REF_NAME" release/*
           fi
+
+  # Only a published release can show that the address in the installer is right. The files of a private repository need a token.
+  download:
+    if: github.event.repository.visibility == 'public'
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - shell: bash
+        run: |
+          curl -fsSL --retry 5 "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME/get-wherry.sh" | sudo sh
+          wherry version --client | grep -F "${GITHUB_REF_NAME#v}"

@@ -25,7 +25,7 @@ export const installSuites: readonly Suite[] = [
     level: 'all',
     minutes: 1,
     files: 'test/install/apt/*.test.ts',
-    covers: ['scripts/programs', 'test/runner', 'deploy/{debian,install.sh}', 'apps/wherry/src/host/*packages.ts'],
+    covers: ['scripts/programs', 'test/runner', 'deploy/{debian,*.sh}', 'apps/wherry/src/host/*packages.ts'],
     programs: ['python3'],
   },
   {
@@ -42,6 +42,14 @@ export const installSuites: readonly Suite[] = [
     minutes: 5,
     files: ['test/install/tarball/debian'],
     covers: ['scripts/tarball', 'deploy/{debian,systemd,install.sh}'],
+    programs: ['debootstrap'],
+  },
+  {
+    name: 'installer',
+    level: 'all',
+    minutes: 7,
+    files: ['test/install/tarball/installer'],
+    covers: ['scripts/installer', 'deploy/{debian,*.sh}', 'apps/wherry/src/life-cycle/steps/install-missing.ts'],
     programs: ['debootstrap'],
   },
   {

@@ -1,3 +1,4 @@
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { installHint } from '../../../apps/wherry/src/host/packages.ts';
@@ -58,4 +59,12 @@ test('the wait ends with a sentence that names the other process', async () => {
 test('another error of apt is reported without a wait', async () => {
   await expect(installPrograms(['nft'], { warn: expect.fail })).rejects.toThrow('Unable to locate package');
   expect((await run(programs, ['absent'])).stderr).toMatch(/Unable to locate package absent\nerror: /);
+});
+
+test('a broken source gives a warning, and the package comes from another', async () => {
+  appendFileSync(join(apt.root, 'etc/apt/sources.list'), `deb file:${apt.root}/gone sid main\n`);
+  const warn = vi.fn();
+  await installPrograms(['conntrack'], { warn });
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/^apt-get update has failed: .*gone/)]]);
+  expect(apt.read('usr/bin/conntrack')).toBe('1');
 });

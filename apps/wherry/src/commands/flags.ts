@@ -65,6 +65,18 @@ export const liveRestoreFlag = {
   ),
 };
 
+export const installMissingFlag = {
+  'install-missing': bool(
+    "Install missing programs and the container runtime from this host's distribution, and start the runtime; they stay if a later step fails",
+  ),
+};
+
+export const skipIfJoinedFlag = {
+  'skip-if-joined': bool(
+    'Succeed without a change if this host already belongs to the cluster, with this role and name',
+  ),
+};
+
 /** Returns the socket that one of `runtimeFlags` names. */
 export function givenRuntime(flags: Readonly<Record<keyof typeof runtimeFlags, string>>): string | undefined {
   const given = flags['container-runtime'] || flags['container-runtime-endpoint'] || flags['cri-socket'];

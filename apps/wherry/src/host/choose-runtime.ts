@@ -1,6 +1,7 @@
 import { findRuntimeProtocol, type RuntimeProtocol } from '@wherry/basics';
 import { CliError } from '@wherry/command-line/errors';
 import { readHostRuntime, unreadableCodes } from './host.ts';
+import { isOnPath } from './packages.ts';
 import { type ClusterPaths, defaultContainerdEndpoint, defaultCrioEndpoint, defaultDockerEndpoint } from './paths.ts';
 
 const named = new Map([
@@ -27,7 +28,12 @@ export function runtimeChangeProblems(given: string | undefined, recorded: strin
 
 /** Returns the runtime that this host has recorded, or else the one that answers. Docker is preferred. */
 export async function defaultRuntime(paths: ClusterPaths): Promise<string> {
-  return readHostRuntime(paths) ?? (await answeringRuntime()) ?? defaultDockerEndpoint;
+  return readHostRuntime(paths) ?? (await answeringRuntime()) ?? installedRuntime();
+}
+
+/** Returns the runtime for a host on which none runs: Docker, unless only containerd is installed. */
+export function installedRuntime(): string {
+  return isOnPath('containerd') && !isOnPath('dockerd') ? defaultContainerdEndpoint : defaultDockerEndpoint;
 }
 
 export async function answeringRuntime(): Promise<string | undefined> {

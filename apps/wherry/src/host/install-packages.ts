@@ -1,10 +1,15 @@
 import { ProgramError, retry, runProgram } from '@wherry/basics';
-import { installCalls, lockWaitSeconds, type PackageManager } from './packages.ts';
+import { installArguments, lockWaitSeconds, type PackageManager } from './packages.ts';
 import type { Progress } from './progress.ts';
 import { installError } from './requirements.ts';
 
-/** The locale keeps the messages in English, so that a held lock is recognized. */
-const options = { env: { DEBIAN_FRONTEND: 'noninteractive', LC_ALL: 'C' }, timeoutMs: 600_000 };
+const options = {
+  // The locale keeps the messages in English, so that a held lock is recognized. Ubuntu's needrestart would restart
+  // other services.
+  env: { DEBIAN_FRONTEND: 'noninteractive', LC_ALL: 'C', NEEDRESTART_SUSPEND: '1' },
+  // Docker takes many minutes with a slow line and an SD card, and a killed dpkg needs a repair.
+  timeoutMs: 1_800_000,
+};
 /** The messages of apt, dpkg and pacman. dnf waits by itself. */
 const heldLock = /Could not get lock .*|dpkg .* locked by another process.*|could not lock database: File exists/;
 
@@ -28,9 +33,15 @@ export async function installPackages(
     return true;
   };
   const retryLimits = { timeoutMs: Number(given) * 1_000, intervalMs: 2_000, isTemporary };
+  const call = (args: string[]) => retry(() => runProgram(manager, args, options), retryLimits);
+  // One broken source, such as Proxmox's for subscribers, does not stop the others from working.
+  const warnAboutSource = (error: unknown): void => {
+    if (!(error instanceof ProgramError) || heldLockIn(error) !== undefined) throw error;
+    progress.warn(`apt-get update has failed: ${/^E: .*/m.exec(error.errorOutput)?.[0] ?? error.message}`);
+  };
   try {
-    for (const args of installCalls(manager, packages))
-      await retry(() => runProgram(manager, args, options), retryLimits);
+    if (manager === 'apt-get') await call(['-qq', 'update']).catch(warnAboutSource);
+    await call(installArguments(manager, packages));
   } catch (error) {
     const lock = heldLockIn(error);
     if (lock === undefined) throw installError(manager, packages, error);

@@ -13,6 +13,7 @@ const packageNames = {
     dnf: 'containernetworking-plugins',
     pacman: 'cni-plugins',
   },
+  'CA certificates': { 'apt-get': 'ca-certificates', dnf: 'ca-certificates', pacman: 'ca-certificates' },
   'iptables-restore': { 'apt-get': 'iptables', dnf: 'iptables-nft', pacman: 'iptables' },
   'ip6tables-restore': { 'apt-get': 'iptables', dnf: 'iptables-nft', pacman: 'iptables' },
   nft: { 'apt-get': 'nftables', dnf: 'nftables', pacman: 'nftables' },
@@ -63,15 +64,12 @@ export function installHint(program: HostProgram, manager: PackageManager | unde
   return `${manager} ${manager === 'pacman' ? '-S' : 'install'} ${name}`;
 }
 
-/** Returns the arguments of the calls that install packages without questions. */
-export function installCalls(manager: PackageManager, packages: readonly string[]): string[][] {
-  if (manager === 'dnf') return [['-q', '-y', 'install', ...packages]];
+/** Returns the arguments that install packages without questions, and remove none. */
+export function installArguments(manager: PackageManager, packages: readonly string[]): string[] {
+  if (manager === 'dnf') return ['-q', '-y', 'install', ...packages];
   // pacman's lists are not refreshed, because Arch does not support that without an upgrade of all packages.
-  if (manager === 'pacman') return [['-S', '--needed', '--noconfirm', ...packages]];
-  return [
-    ['-qq', 'update'],
-    ['-qq', 'install', '-y', '--no-install-recommends', ...packages],
-  ];
+  if (manager === 'pacman') return ['-S', '--needed', '--noconfirm', ...packages];
+  return ['-qq', 'install', '-y', '--no-remove', '--no-install-recommends', ...packages];
 }
 
 export function isOnPath(program: string): boolean {

@@ -1,5 +1,6 @@
+import { existsSync } from 'node:fs';
 import type { ClusterConfiguration } from '../config/cluster-configuration.ts';
-import { answeringRuntime, protocolAt } from '../host/choose-runtime.ts';
+import { answeringRuntime, installedRuntime, protocolAt } from '../host/choose-runtime.ts';
 import { installPackages } from '../host/install-packages.ts';
 import { findPackageManager, type HostProgram, hostPrograms, isOnPath, packagesOf } from '../host/packages.ts';
 import {
@@ -12,10 +13,11 @@ import type { Progress } from '../host/progress.ts';
 import { ensureContainerd, findCniPlugins, stopContainerd } from './containerd.ts';
 import { ensureEngine, stopEngine } from './docker-engine.ts';
 
-/** Chooses the runtime of a new cluster of `wherry up`. If none runs, it is Docker, unless only containerd is installed. */
+const trustStores = ['/etc/ssl/certs/ca-certificates.crt', '/etc/pki/ca-trust'];
+
+/** Chooses the runtime of a new cluster of `wherry up`. */
 export async function chooseUpRuntime(): Promise<string> {
-  const installed = isOnPath('containerd') && !isOnPath('dockerd') ? defaultContainerdEndpoint : defaultDockerEndpoint;
-  return (await answeringRuntime()) ?? installed;
+  return (await answeringRuntime()) ?? installedRuntime();
 }
 
 /** Returns the title of the steps that start and stop a runtime. */
@@ -67,13 +69,15 @@ export async function stopRuntime(paths: ClusterPaths, endpoint: string): Promis
     : 'left running, because Wherry did not start it';
 }
 
-async function missingRuntimePrograms(endpoint: string): Promise<HostProgram[]> {
+export async function missingRuntimePrograms(endpoint: string): Promise<HostProgram[]> {
   // A runtime can be available without its program on PATH.
   const isMissing = async (program: string): Promise<boolean> =>
     !isOnPath(program) && (await protocolAt(endpoint)) === undefined;
-  if (endpoint === defaultDockerEndpoint) return (await isMissing('dockerd')) ? ['dockerd'] : [];
+  // Debian's runtimes do not depend on the certificates with which they verify registries.
+  const forPulls: HostProgram[] = trustStores.some((path) => existsSync(path)) ? [] : ['CA certificates'];
+  if (endpoint === defaultDockerEndpoint) return (await isMissing('dockerd')) ? ['dockerd', ...forPulls] : [];
   if (endpoint === defaultCrioEndpoint && !isOnPath('podman') && (await protocolAt(endpoint))) return ['podman'];
   if (endpoint !== defaultContainerdEndpoint) return [];
   const plugins: HostProgram[] = findCniPlugins() === undefined ? ['CNI plugins'] : [];
-  return (await isMissing('containerd')) ? ['containerd', ...plugins] : plugins;
+  return (await isMissing('containerd')) ? ['containerd', ...plugins, ...forPulls] : plugins;
 }

@@ -10,7 +10,7 @@ import { gatherCisFacts } from '../../checks/cis/gather-cis.ts';
 import { checkBackups } from '../../checks/cluster/check-backups.ts';
 import { checkMembership } from '../../checks/cluster/check-membership.ts';
 import { gatherClocks } from '../../checks/cluster/gather-clocks.ts';
-import { failOnProblems } from '../../checks/host-checks.ts';
+import { failOnProblems, withPlainErrors } from '../../checks/host-checks.ts';
 import { checkMachine, checkMachineForCluster } from '../../checks/host/check-list.ts';
 import { evaluateClocks } from '../../checks/host/check-clock.ts';
 import { type ClusterConfiguration, defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
@@ -21,18 +21,20 @@ import { proxyModeProblems } from '../../config/proxy-mode.ts';
 import type { Settings } from '../../config/settings.ts';
 import { setupOf } from '../../config/setup.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
-import { listeningRuntime } from '../../host/choose-runtime.ts';
+import { installedRuntime, listeningRuntime } from '../../host/choose-runtime.ts';
 import { checkKubeletLink } from '../../host/files/kubelet-link.ts';
 import type { Finding } from '../../host/finding.ts';
 import { readHost, findCompleteHost, isUpHost } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { anyOwnAddress, ownAddresses } from '../../host/network/host-address.ts';
 import { listAddresses, type NodeAddresses, splitAddresses } from '../../host/network/node-addresses.ts';
-import { type ClusterPaths, clusterPaths, defaultDockerEndpoint } from '../../host/paths.ts';
+import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { findRunningDaemons } from '../../host/processes/running-daemons.ts';
+import { Progress } from '../../host/progress.ts';
 import { requireRoot } from '../../host/requirements.ts';
 import { countControlPlanes } from '../../host/store-folders.ts';
-import { givenRuntime, runtimeFlags } from '../flags.ts';
+import { installNetworkPrograms, installNodePrograms } from '../../life-cycle/steps/install-missing.ts';
+import { givenRuntime, installMissingFlag, runtimeFlags } from '../flags.ts';
 import { outputFlags, printTable } from '../output.ts';
 
 export const doctorCommand: CommandSpec = defineCommand({
@@ -41,9 +43,9 @@ export const doctorCommand: CommandSpec = defineCommand({
   usage: '[flags]',
   description: `Check whether this host meets the requirements of Wherry's daemons, and suggest a fix for each problem.
 
-You can run the command before or after the host joins a cluster. It changes nothing. The exit code is 1 if a check
-fails (FAIL); warnings do not count. In a cluster, it also checks the certificates, and tries the cluster's DNS and the
-connections to the other nodes.
+You can run the command before or after the host joins a cluster. It changes nothing, except with --install-missing. The
+exit code is 1 if a check fails (FAIL); warnings do not count. In a cluster, it also checks the certificates, and tries the
+cluster's DNS and the connections to the other nodes.
 
 With --cis, the command checks the running cluster and this host against the CIS Kubernetes Benchmark instead. Run it on
 each host.`,
@@ -57,6 +59,7 @@ each host.`,
       'Check the requirements of this proxy mode: iptables, nftables, ipvs or none (default: that of the cluster)',
     ),
     ...runtimeFlags,
+    ...installMissingFlag,
   },
   run: async (invocation) => {
     const { flags, args } = invocation;
@@ -70,15 +73,17 @@ each host.`,
     const defaults = hostOrDefaults(host, cluster, splitAddresses(flags['node-ip'] || undefined));
     const role = host?.role ?? 'control-plane';
     const localControlPlanes = isUp ? countControlPlanes(paths) : undefined;
+    // A runtime that hangs is chosen too, so that the check of the runtime reports it.
+    const runtimeEndpoint =
+      givenRuntime(flags) ?? host?.runtimeEndpoint ?? (await listeningRuntime()) ?? installedRuntime();
+    if (flags['install-missing']) await withPlainErrors(() => installMissing(paths, runtimeEndpoint, cluster));
     const machine = await checkMachine({
       paths,
       role,
       kubeletExtraArgs: settings.kubeletExtraArgs,
       nodeName: flags['node-name'] || defaults.nodeName,
       nodeIp: defaults.nodeIp,
-      // A runtime that hangs is chosen too, so that the check of the runtime reports it.
-      runtimeEndpoint:
-        givenRuntime(flags) ?? host?.runtimeEndpoint ?? (await listeningRuntime()) ?? defaultDockerEndpoint,
+      runtimeEndpoint,
       ports: requiredPorts(role),
       evictsForDisk: setupOf({ localControlPlanes }).evictsForDisk,
     });
@@ -101,6 +106,13 @@ each host.`,
     if (findings.some(({ ok, fatal }) => !ok && fatal)) throw new SilentExit(1);
   },
 });
+
+async function installMissing(paths: ClusterPaths, endpoint: string, cluster: ClusterConfiguration): Promise<void> {
+  requireRoot('wherry doctor --install-missing');
+  const progress = new Progress();
+  await installNodePrograms(paths, endpoint, progress);
+  await installNetworkPrograms(cluster, progress);
+}
 
 function readKnownHost(paths: ClusterPaths): { host?: Host | undefined; isUp: boolean; findings: Finding[] } {
   const isUp = isUpHost(paths);

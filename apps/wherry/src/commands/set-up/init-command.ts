@@ -6,9 +6,18 @@ import { defaultRuntime } from '../../host/choose-runtime.ts';
 import { readConfigurationFile } from '../../host/host-defaults.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
+import { alreadyJoinedMessage } from '../../life-cycle/create/already-joined.ts';
 import { initOptions, initProblems } from '../../life-cycle/create/init-options.ts';
 import { init } from '../../life-cycle/create/init.ts';
-import { givenRuntime, liveRestoreFlag, runtimeFlags, networkFlags, readNetworkFlags } from '../flags.ts';
+import {
+  givenRuntime,
+  installMissingFlag,
+  skipIfJoinedFlag,
+  liveRestoreFlag,
+  runtimeFlags,
+  networkFlags,
+  readNetworkFlags,
+} from '../flags.ts';
 
 export const initCommand: CommandSpec = defineCommand({
   name: 'init',
@@ -48,6 +57,8 @@ wherry init --pod-network-cidr=10.244.0.0/16,fd00:10:244::/56 --service-cidr=10.
     'node-name': string("Name of the node (default: the host's name)"),
     ...runtimeFlags,
     ...liveRestoreFlag,
+    ...installMissingFlag,
+    ...skipIfJoinedFlag,
     'upload-certs': bool(
       'Upload the certificates that control planes share, encrypted, to a Secret that expires after two hours',
     ),
@@ -92,7 +103,13 @@ wherry init --pod-network-cidr=10.244.0.0/16,fd00:10:244::/56 --service-cidr=10.
       { nodeName: hostname(), runtimeEndpoint: givenRuntime(flags) ?? (await defaultRuntime(paths)) },
     );
     failOnProblems([...initProblems(options), ...networkFlagProblems(options.cluster, network)]);
-    const more = { uploadCerts: flags['upload-certs'], ignorePreflightErrors: flags['ignore-preflight-errors'] };
+    const skipped = flags['skip-if-joined'] && alreadyJoinedMessage(paths, { ...options, role: 'control-plane' });
+    if (skipped) return out(skipped);
+    const more = {
+      uploadCerts: flags['upload-certs'],
+      ignorePreflightErrors: flags['ignore-preflight-errors'],
+      installMissing: flags['install-missing'],
+    };
     out(await withPlainErrors(() => init({ ...options, ...more, paths, liveRestore: flags['docker-live-restore'] })));
   },
 });

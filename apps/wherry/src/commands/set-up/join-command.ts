@@ -6,11 +6,12 @@ import { readConfigurationFile } from '../../host/host-defaults.ts';
 import { readJoinedHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
+import { alreadyJoinedMessage } from '../../life-cycle/create/already-joined.ts';
 import { joinOptions, joinProblems } from '../../life-cycle/create/join-options.ts';
 import { join } from '../../life-cycle/create/join.ts';
 import { recoverWorkerRecord } from '../../life-cycle/create/lost-records.ts';
 import { rejoin } from '../../life-cycle/create/rejoin.ts';
-import { givenRuntime, liveRestoreFlag, runtimeFlags } from '../flags.ts';
+import { givenRuntime, installMissingFlag, skipIfJoinedFlag, liveRestoreFlag, runtimeFlags } from '../flags.ts';
 
 export const joinCommand: CommandSpec = defineCommand({
   name: 'join',
@@ -54,6 +55,8 @@ wherry join 192.0.2.20:6443`,
     'apiserver-advertise-address': string('Alias of --node-ip'),
     ...runtimeFlags,
     ...liveRestoreFlag,
+    ...installMissingFlag,
+    ...skipIfJoinedFlag,
     'ignore-preflight-errors': list("Preflight checks whose errors to ignore; 'all' ignores the errors of all checks"),
     config: string('YAML file with a JoinConfiguration; flags take precedence over the file'),
     home: string('Directory for all files of this cluster, instead of /var/lib, /etc, /run and /var/log'),
@@ -87,7 +90,13 @@ wherry join 192.0.2.20:6443`,
     );
     failOnProblems(joinProblems(parsed, member !== undefined));
     failOnProblems(runtimeChangeProblems(parsed.runtimeEndpoint, member?.runtimeEndpoint, 'reset'));
-    const more = { ignorePreflightErrors: flags['ignore-preflight-errors'], liveRestore: flags['docker-live-restore'] };
+    const skipped = flags['skip-if-joined'] && alreadyJoinedMessage(paths, parsed);
+    if (skipped) return out(skipped);
+    const more = {
+      ignorePreflightErrors: flags['ignore-preflight-errors'],
+      installMissing: flags['install-missing'],
+      liveRestore: flags['docker-live-restore'],
+    };
     const options = { ...parsed, ...more, paths };
     out(
       await withPlainErrors(() =>

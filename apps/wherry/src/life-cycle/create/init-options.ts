@@ -27,6 +27,8 @@ export interface InitOptions extends Settings {
   ignorePreflightErrors: readonly string[];
   /** Whether to turn on the live-restore of the Docker engine. */
   liveRestore: boolean;
+  /** Whether to install missing programs, and to start the runtime. */
+  installMissing?: boolean;
 }
 
 /** Flags that were set on the command line. The others are undefined. */

@@ -25,6 +25,7 @@ import { applyRegistries } from '../../runtimes/apply-registries.ts';
 import { enableLiveRestore } from '../../runtimes/docker-configuration.ts';
 import { allowAnnouncing, waitForApiAddress } from '../steps/announce-endpoint.ts';
 import { requireFreeApiAddress, checkClusterNetwork, checkHost } from '../steps/check-host.ts';
+import { installNetworkPrograms } from '../steps/install-missing.ts';
 import { allowJoiningWireguard } from '../steps/join-wireguard.ts';
 import {
   hostAdminClient,
@@ -60,6 +61,7 @@ export async function init(options: InitOptions): Promise<string> {
   const warnings = await checkHost('init', { ...options, ...host });
   failOnProblems(rangeConflicts(cluster, hostNetworks()));
   for (const warning of warnings) progress.warn(warning);
+  if (options.installMissing === true) await installNetworkPrograms(cluster, progress);
   await checkClusterNetwork(host, options.ignorePreflightErrors, progress);
   await requireFreeApiAddress(paths, host, options.ignorePreflightErrors);
   await checkHostFlags(paths, host);

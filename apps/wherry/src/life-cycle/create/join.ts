@@ -17,6 +17,7 @@ import { Progress } from '../../host/progress.ts';
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
 import { enableLiveRestore } from '../../runtimes/docker-configuration.ts';
 import { checkClusterNetwork, checkHost } from '../steps/check-host.ts';
+import { installNetworkPrograms } from '../steps/install-missing.ts';
 import { beginSetup } from '../steps/start-daemons.ts';
 import { startNode } from '../steps/start-node.ts';
 import { registerControlPlane, checkSharedFiles, joinControlPlane, fetchSharedFiles } from './join-control-plane.ts';
@@ -55,6 +56,7 @@ export async function join(options: JoinOptions): Promise<string> {
     ...(await nodeNameConflict(bootstrap, host)),
   ]);
   failOnProblems(addressesInRanges(host, rangeConflictFix));
+  if (options.installMissing === true) await installNetworkPrograms(cluster, progress);
   await checkClusterNetwork(host, options.ignorePreflightErrors, progress);
   await checkHostFlags(paths, host);
   if (role === 'control-plane')

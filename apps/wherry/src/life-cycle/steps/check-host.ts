@@ -11,10 +11,11 @@ import { readJoinedHost } from '../../host/host.ts';
 import { hasAddress } from '../../host/network/host-address.ts';
 import { listAddresses, type NodeAddresses } from '../../host/network/node-addresses.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import type { Progress } from '../../host/progress.ts';
+import { Progress } from '../../host/progress.ts';
 import { gatherRuntime } from '../../runtimes/engine-facts.ts';
 import { readRegistriesFile } from '../../runtimes/registries-file.ts';
 import { requireStore } from '../../store/missing-store.ts';
+import { checksOfPrograms, installNodePrograms } from './install-missing.ts';
 import { hasStoreData } from './start-control-plane.ts';
 
 const leftoverStoreMessage =
@@ -26,6 +27,8 @@ type CheckedHost = NodeAddresses &
     ignorePreflightErrors: readonly string[];
     /** Whether the command turns on the live-restore of Docker. */
     liveRestore: boolean;
+    /** Whether to install missing programs and start the runtime, if all other checks pass. */
+    installMissing?: boolean;
   };
 
 /**
@@ -48,7 +51,13 @@ export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Pr
   const ports = existing === undefined ? requiredPorts(role) : [];
   const thresholds = options.kubeletExtraArgs?.findLast(({ name }) => name === 'eviction-hard')?.value;
   const evictsForDisk = thresholds?.includes('fs.') ?? true;
-  const machine = await checkMachine({ ...options, ports, evictsForDisk });
+  const query = { ...options, ports, evictsForDisk };
+  if (options.installMissing === true) {
+    const ignored = [...options.ignorePreflightErrors, ...checksOfPrograms];
+    failOnProblems(blockingProblems((await checkMachine(query)).findings, ignored));
+    await installNodePrograms(paths, options.runtimeEndpoint, new Progress());
+  }
+  const machine = await checkMachine(query);
   const findings = machine.findings.filter(({ check }) => check !== 'live-restore' || !options.liveRestore);
   failOnProblems(blockingProblems(findings, options.ignorePreflightErrors));
   return warningTexts(findings);

@@ -106,10 +106,11 @@ choose_file() {
   checksum=$(echo "$row" | cut -d ' ' -f 2)
   name=$version-${row##* }
   current=$(readlink "$prefix/lib/wherry/current" || true)
-  for other in $current $(versions_of_daemons); do
+  for other in $(readlink /usr/lib/wherry/current /usr/local/lib/wherry/current || true) $(versions_of_daemons); do
     if is_newer "${other%-*}" "$version"; then fail "this host has Wherry ${other%-*}, which is newer than $version. Use a newer installer"; fi
   done
   if is_installed; then return; fi
+  has tar || fail 'tar is missing. Install it, and run the command again'
   if [ -z "$from" ] && [ -f "$0" ] && [ -f "$(dirname -- "$0")/$file" ]; then from=$(dirname -- "$0"); fi
   from=${from:-$release_url}
   [ -n "$from" ] || fail "this installer was built without a download address. Name the place of $file with --from"
@@ -146,8 +147,9 @@ install_wherry() {
   [ "$(sha256sum < "$work/$file")" = "$checksum  -" ] ||
     fail "$origin has a wrong checksum: it is damaged, incomplete, or from another build than this installer. Nothing was changed"
   if [ "$kind" = tarball ]; then install_tarball; else install_package; fi
-  sed -n '/^warning: /p' "$log" >&2
-  echo "Installed Wherry $version."
+  # Shows each warning with the indented lines after it.
+  awk '!/^  / { is_shown = /^warning: / } is_shown' "$log" >&2
+  echo "Installed Wherry $version as $prefix/bin/wherry."
   rm -rf "$work"
 }
 
@@ -227,7 +229,11 @@ run_wherry() {
   fi
 }
 
-is_installed() { [ "$current" = "$name" ] && [ -x "$prefix/bin/wherry" ]; }
+is_installed() {
+  [ "$current" = "$name" ] && [ -x "$prefix/bin/wherry" ] || return 1
+  # dpkg may have been interrupted after it had copied the files.
+  [ "$kind" = tarball ] || [ -z "$(dpkg --audit wherry 2> /dev/null)" ]
+}
 
 has_daemons() { [ -e /etc/systemd/system/wherry-kubelet.service ]; }
 

@@ -12,6 +12,15 @@ export const sourceSuites: readonly Suite[] = [
     alone: true,
   },
   {
+    name: 'scripts',
+    level: 'core',
+    minutes: 1,
+    files: ['scripts/lint-scripts'],
+    covers: ['.github', '.shellcheckrc', 'scripts', 'deploy', 'test/install'],
+    programs: ['actionlint', 'shellcheck'],
+    withoutRoot: true,
+  },
+  {
     name: 'fast',
     level: 'core',
     minutes: 1,

@@ -36,9 +36,15 @@ export class PrivateApt {
   }
 
   /** Makes a package the only one of a suite. Its file /usr/bin/NAME contains its version. */
-  async publish(archive: 'mirror' | 'snapshot', suite: string, name: string, version: string): Promise<void> {
+  async publish(
+    archive: 'mirror' | 'snapshot',
+    suite: string,
+    name: string,
+    version: string,
+    fields = '',
+  ): Promise<void> {
     const arch = (await ok('dpkg', ['--print-architecture'])).trim();
-    const control = `Package: ${name}\nVersion: ${version}\nArchitecture: ${arch}\nMaintainer: test\nDescription: test\n`;
+    const control = `Package: ${name}\nVersion: ${version}\nArchitecture: ${arch}\nMaintainer: test\nDescription: test\n${fields}`;
     this.#write(`${name}/DEBIAN/control`, control);
     this.#write(`${name}/usr/bin/${name}`, version);
     await ok('dpkg-deb', ['--build', name], { cwd: this.root });

@@ -41,7 +41,7 @@ export async function installPackages(
   };
   try {
     if (manager === 'apt-get') await call(['-qq', 'update']).catch(warnAboutSource);
-    await call(installArguments(manager, packages));
+    await call(installArguments(manager, [...packages, ...(await separateDockerClient(packages))]));
   } catch (error) {
     const lock = heldLockIn(error);
     if (lock === undefined) throw installError(manager, packages, error);
@@ -49,6 +49,13 @@ export async function installPackages(
       `${manager} is still busy after ${given} s: ${lock}. Run the command again when that program has ended`,
     );
   }
+}
+
+/** Remedies and the manual use the command `docker`, which Debian 13 has moved to a package of its own. */
+async function separateDockerClient(packages: readonly string[]): Promise<string[]> {
+  if (!packages.includes('docker.io')) return [];
+  const relations = await runProgram('apt-cache', ['depends', 'docker.io'], options);
+  return /Recommends: docker-cli$/m.test(relations) ? ['docker-cli'] : [];
 }
 
 function heldLockIn(error: unknown): string | undefined {

@@ -39,9 +39,15 @@ export function installError(manager: string, packages: readonly string[], error
   const { errorOutput = '', message } = error as Error & { errorOutput?: string };
   const reason = errorOutput.split('\n').findLast((line) => /^(E|[Ee]rror): /.test(line)) ?? message.split('\n')[0];
   return new Error(
-    `${manager} did not install ${packages.join(', ')}: ${reason}. Install them, and run the command again`,
+    `${manager} did not install ${packages.join(', ')}: ${reason}. ${installRemedy(manager, reason)}, and run the command again`,
     { cause: error },
   );
+}
+
+function installRemedy(manager: string, reason = ''): string {
+  if (manager === 'dnf' && /Unable to find a match.*(moby-engine|containerd)/.test(reason))
+    return "This distribution has no runtime. Install Docker from Docker's own package source";
+  return manager === 'pacman' ? 'Install them with "pacman -Syu"' : 'Install them';
 }
 
 export function requireRoot(command: string): void {

@@ -72,6 +72,10 @@ To use the cluster, run:
 
   export KUBECONFIG=${shellWord(adminKubeconfig)}
 
+Your pods do not run on control planes. To allow that, as a cluster of one host needs, run:
+
+  wherry taint nodes --all node-role.kubernetes.io/control-plane-
+
 ${network}${controlPlane}
 To join workers, run this command as root on each:
 

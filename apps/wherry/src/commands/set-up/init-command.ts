@@ -103,7 +103,8 @@ wherry init --pod-network-cidr=10.244.0.0/16,fd00:10:244::/56 --service-cidr=10.
       { nodeName: hostname(), runtimeEndpoint: givenRuntime(flags) ?? (await defaultRuntime(paths)) },
     );
     failOnProblems([...initProblems(options), ...networkFlagProblems(options.cluster, network)]);
-    const skipped = flags['skip-if-joined'] && alreadyJoinedMessage(paths, { ...options, role: 'control-plane' });
+    const skipped =
+      flags['skip-if-joined'] && (await alreadyJoinedMessage(paths, { ...options, role: 'control-plane' }));
     if (skipped) return out(skipped);
     const more = {
       uploadCerts: flags['upload-certs'],

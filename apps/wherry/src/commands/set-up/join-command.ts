@@ -90,7 +90,7 @@ wherry join 192.0.2.20:6443`,
     );
     failOnProblems(joinProblems(parsed, member !== undefined));
     failOnProblems(runtimeChangeProblems(parsed.runtimeEndpoint, member?.runtimeEndpoint, 'reset'));
-    const skipped = flags['skip-if-joined'] && alreadyJoinedMessage(paths, parsed);
+    const skipped = flags['skip-if-joined'] && (await alreadyJoinedMessage(paths, parsed));
     if (skipped) return out(skipped);
     const more = {
       ignorePreflightErrors: flags['ignore-preflight-errors'],

@@ -152,7 +152,7 @@ async function fetchServers({ endpoint, ignorePreflightErrors }: JoinOptions, ca
   return servers;
 }
 
-function invalidCertificates(paths: ClusterPaths, host: Host): string[] {
+export function invalidCertificates(paths: ClusterPaths, host: Host): string[] {
   const damaged = findDamagedCredentials(paths, host).flatMap(({ files }) => files);
   if (damaged.length > 0) return [...new Set(damaged)];
   const { certificates } = findCertificates(paths);

@@ -68,3 +68,11 @@ test('a broken source gives a warning, and the package comes from another', asyn
   expect(warn.mock.calls).toEqual([[expect.stringMatching(/^apt-get update has failed: .*gone/)]]);
   expect(apt.read('usr/bin/conntrack')).toBe('1');
 });
+
+test("Docker's command is installed too where it has a package of its own", async () => {
+  await apt.publish('mirror', 'sid', 'docker.io', '26', 'Recommends: docker-cli\n');
+  await apt.publish('mirror', 'trixie', 'docker-cli', '26');
+  appendFileSync(join(apt.root, 'etc/apt/sources.list'), `deb ${apt.env.WHERRY_DEBIAN_MIRROR} trixie main\n`);
+  await installPrograms(['dockerd'], { warn: expect.fail });
+  expect(apt.read('usr/bin/docker-cli')).toBe('26');
+});

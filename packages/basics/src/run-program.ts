@@ -1,8 +1,8 @@
-import { execFile, type ExecFileException } from 'node:child_process';
+import { type ChildProcess, execFile, type ExecFileException } from 'node:child_process';
 
 export interface ProgramOptions {
-  /** The standard input, which is empty by default. */
-  readonly input?: string | Uint8Array;
+  /** The standard input, which is empty by default. A function can answer the program's output, and must end the input. */
+  readonly input?: string | Uint8Array | ((child: ChildProcess) => void);
   /** The program is killed after this time. The default is 30 seconds. */
   readonly timeoutMs?: number;
   /** The program is killed if it prints more to one of its outputs. The default is 64 MiB. */
@@ -61,7 +61,9 @@ export function runProgram(program: string, args: readonly string[], options: Pr
       reject(new ProgramError([program, ...args].join(' '), { reason, exitCode, detail, output, errorOutput }));
     });
     // A program may end without reading all its input. Its exit code then shows whether it failed.
-    child.stdin?.on('error', () => undefined).end(input);
+    child.stdin?.on('error', () => undefined);
+    if (typeof input === 'function') input(child);
+    else child.stdin?.end(input);
   });
 }
 

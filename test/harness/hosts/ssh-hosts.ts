@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { checkoutRoot, programPath, wherry } from '../programs.ts';
+import { checkoutRoot, kubectl, programPath, wherry } from '../programs.ts';
 import { ok, type Result, run } from '../run.ts';
 import { eventually } from '../wait.ts';
 import type { Host } from './host.ts';
@@ -14,9 +14,19 @@ owner ALL=(ALL) NOPASSWD: ALL
 `;
 const sshd = programPath('sshd/usr');
 
+export const sudoPassword = `it's a "$ecret" \\ für sudo`;
+
+interface Description {
+  hosts?: readonly Host[];
+  cluster?: object;
+  /** Further fields of hosts, by their names. */
+  fields?: Readonly<Record<string, object>>;
+}
+
 /** The owner of hosts without Wherry. Each host has Docker, OpenSSH, and the user `owner` who may use sudo. */
 export class Owner {
   readonly #hosts: Hosts;
+  #hasPassword = false;
 
   constructor(hosts: Hosts) {
     this.#hosts = hosts;
@@ -28,7 +38,11 @@ export class Owner {
   }
 
   get applyArgs(): string[] {
-    return ['hosts', 'apply', '-f', this.file('hosts.yaml'), `--ssh-config=${this.file('ssh_config')}`];
+    return this.#argsOf('apply');
+  }
+
+  #argsOf(verb: string): string[] {
+    return ['hosts', verb, '-f', this.file('hosts.yaml'), `--ssh-config=${this.file('ssh_config')}`];
   }
 
   async setUp(): Promise<void> {
@@ -47,21 +61,46 @@ export class Owner {
     for (const { name } of this.#hosts.all) await eventually(() => this.ssh(name, 'sudo -n true'));
   }
 
+  /** Lets sudo on a host ask for a password every time. `apply` and `remove` pass it from then on. */
+  async requirePassword({ virtual }: Host, password = sudoPassword): Promise<void> {
+    const hash = (await ok('openssl', ['passwd', '-6', '-stdin'], { input: password })).trim();
+    const users = virtual.pathOf('/etc/passwd');
+    writeFileSync(
+      users,
+      readFileSync(users, 'utf8').replace(/^owner:[^:]*/m, () => `owner:${hash}`),
+    );
+    writeFileSync(virtual.pathOf('/etc/sudoers'), `${sudoers.replace('NOPASSWD: ', '')}Defaults timestamp_timeout=0\n`);
+    this.#hasPassword = true;
+  }
+
   /** Writes hosts.yaml. By default it lists all hosts, of which the first three are control planes. */
   describe(
-    tarball: string,
-    { hosts = this.#hosts.all, cluster = {} }: { hosts?: readonly Host[]; cluster?: object } = {},
+    tarballs: string | string[],
+    { hosts = this.#hosts.all, cluster = {}, fields = {} }: Description = {},
   ): void {
-    const entries = hosts.map(({ name }, index) => ({ ssh: name, role: index < 3 ? 'control-plane' : 'worker' }));
+    const entries = hosts.map(({ name }, index) => ({
+      ssh: name,
+      role: index < 3 ? 'control-plane' : 'worker',
+      ...fields[name],
+    }));
     const documents = [
-      { kind: 'HostList', tarballs: [tarball], hosts: entries },
+      { kind: 'HostList', tarballs: [tarballs].flat(), hosts: entries },
       { kind: 'ClusterConfiguration', ...cluster },
     ].map((fields) => JSON.stringify({ apiVersion: 'wherry.io/v1', ...fields }));
     writeFileSync(this.file('hosts.yaml'), documents.join('\n---\n'));
   }
 
-  async apply(...flags: string[]): Promise<Result> {
-    const result = await run(wherry, [...this.applyArgs, ...flags], { timeoutMs });
+  apply(...flags: string[]): Promise<Result> {
+    return this.#run('apply', flags);
+  }
+
+  remove(...args: string[]): Promise<Result> {
+    return this.#run('remove', args);
+  }
+
+  async #run(verb: string, args: string[]): Promise<Result> {
+    const all = [...this.#argsOf(verb), ...args, `--sudo-password-stdin=${this.#hasPassword}`];
+    const result = await run(wherry, all, { timeoutMs, input: `${sudoPassword}\n` });
     appendFileSync(this.file('apply.log'), result.stdout + result.stderr);
     return result;
   }
@@ -71,6 +110,11 @@ export class Owner {
     const { code, stdout, stderr } = await this.apply(...flags);
     if (code !== 0) throw new Error(stdout + stderr);
     return stdout + stderr;
+  }
+
+  /** Runs a stock kubectl with the kubeconfig that `apply` has written. */
+  kubectl(args: string[], input = ''): Promise<string> {
+    return ok(kubectl, [...args, `--kubeconfig=${this.file('admin.kubeconfig')}`], { input });
   }
 
   ssh(name: string, command: string): Promise<string> {
@@ -83,6 +127,17 @@ export async function buildTarball(root: string = checkoutRoot): Promise<string>
   const folder = mkdtempSync(join(tmpdir(), 'tarball-'));
   await ok(join(root, 'scripts/tarball'), [folder], { timeoutMs, cwd: root });
   return globSync(`${folder}/*.tar.gz`)[0]!;
+}
+
+/** Returns the path of a copy of a tarball, in which some files have another content. */
+export async function changeTarball(tarball: string, files: Readonly<Record<string, string>>): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'tarball-'));
+  const top = join(folder, 'wherry');
+  mkdirSync(top);
+  await ok('tar', ['-xf', tarball, '-C', top, '--strip-components=1']);
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(top, name), content);
+  await ok('tar', ['-I', 'gzip -1', '-cf', `${top}.tar.gz`, '-C', folder, 'wherry']);
+  return `${top}.tar.gz`;
 }
 
 async function createKey(path: string): Promise<string> {

@@ -5,7 +5,7 @@ import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { buildTarball, Owner } from '../../harness/hosts/ssh-hosts.ts';
 import { expectQuietJournals } from '../../harness/hosts/journals.ts';
-import { kubectl, wherry } from '../../harness/programs.ts';
+import { wherry } from '../../harness/programs.ts';
 import { ok, run, start } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
 
@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => hosts?.[Symbol.asyncDispose]());
 
-const get = (...args: string[]) => ok(kubectl, ['get', ...args, `--kubeconfig=${owner.file('admin.kubeconfig')}`]);
+const get = (...args: string[]) => owner.kubectl(['get', ...args]);
 const has = (host: Host, path: string): boolean => existsSync(host.virtual.pathOf(path));
 
 function changeFile(path: string, change: (text: string) => string): void {
@@ -63,11 +63,6 @@ test('a changed host key is refused, and the printed command shows the details',
   expect((await run('sh', ['-c', command!])).stderr).toContain('Offending');
 });
 
-test('a user whose sudo needs a password is refused', async () => {
-  changeFile(worker.virtual.pathOf('/etc/sudoers'), (text) => text.replace('NOPASSWD:', ''));
-  expect(await refusal()).toContain('host4: cannot run commands as root (sudo: a password is required)');
-});
-
 test('a damaged tarball is refused', async () => {
   writeFileSync(owner.file('short.tar.gz'), readFileSync(tarball).subarray(0, -5_000));
   changeFile(owner.file('hosts.yaml'), (text) => text.replace(tarball, 'short.tar.gz'));
@@ -96,7 +91,7 @@ test('a second run changes nothing, and reports a missing host and other setting
   const output = await owner.applyOk();
   expect(output.match(/ none /g)).toHaveLength(3);
   expect(output.match(/^(Warning:| {2}ok ).*/gm)).toEqual([
-    'Warning: host1 keeps its settings, which differ from the file in networking.serviceSubnet',
+    'Warning: host1: the file differs in networking.serviceSubnet, which only a new host or cluster gets',
     'Warning: the node host4 is not in the file, and stays as it is',
   ]);
   await expectFourNodes();

@@ -1,16 +1,14 @@
 // These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadPeerImage } from '../../harness/hosts/cluster.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { HttpLoad } from '../../harness/hosts/load.ts';
 import { Agent, controlPort, peerPod } from '../../harness/hosts/peers.ts';
-import { buildTarball, Owner } from '../../harness/hosts/ssh-hosts.ts';
+import { buildTarball, changeTarball, Owner } from '../../harness/hosts/ssh-hosts.ts';
 import { expectQuietJournals } from '../../harness/hosts/journals.ts';
-import { kubectl as kubectlPath, wherry } from '../../harness/programs.ts';
+import { wherry } from '../../harness/programs.ts';
 import { releasedVersion } from '../../harness/released.ts';
-import { ok, start } from '../../harness/run.ts';
+import { start } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
 
 const released = releasedVersion();
@@ -22,9 +20,6 @@ let oldVersion: string;
 let outside: Agent;
 let clients: HttpLoad[] = [];
 
-const kubectl = (args: string[], input = '') =>
-  ok(kubectlPath, [...args, `--kubeconfig=${owner.file('admin.kubeconfig')}`], { input });
-
 beforeAll(async () => {
   [hosts, oldTarball, newTarball] = await Promise.all([startHosts(4), buildTarball(released.root), buildTarball()]);
   owner = new Owner(hosts);
@@ -34,8 +29,11 @@ beforeAll(async () => {
   // On a busy machine, the released version builds a tarball that does not know its commit.
   oldVersion = (await readVersions())[0]!;
   await loadPeerImage(hosts.all.slice(3));
-  await kubectl(['create', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'Pod', ...peerPod({ name: 'web' }) }));
-  await kubectl(['create', 'service', 'nodeport', 'web', `--tcp=80:${controlPort}`, '--node-port=30080']);
+  await owner.kubectl(
+    ['create', '-f', '-'],
+    JSON.stringify({ apiVersion: 'v1', kind: 'Pod', ...peerPod({ name: 'web' }) }),
+  );
+  await owner.kubectl(['create', 'service', 'nodeport', 'web', `--tcp=80:${controlPort}`, '--node-port=30080']);
   outside = await Agent.on(hosts.outside);
   const urls = hosts.all.map(({ address }) => `http://${address}:30080/ready`);
   for (const url of urls) await eventually(async () => expect(await outside.http(url, 2_000)).toMatch(/^200 /));
@@ -49,7 +47,7 @@ afterAll(async () => {
 
 async function readVersions(): Promise<string[]> {
   const path = String.raw`{range .items[*]}{.metadata.annotations.wherry\.io/version}{"\n"}{end}`;
-  return (await kubectl(['get', 'nodes', `--output=jsonpath=${path}`])).trim().split('\n');
+  return (await owner.kubectl(['get', 'nodes', `--output=jsonpath=${path}`])).trim().split('\n');
 }
 
 async function countOldNodes(): Promise<number> {
@@ -57,19 +55,13 @@ async function countOldNodes(): Promise<number> {
 }
 
 /** Returns a tarball of this version whose kube-proxy, the last daemon of a host, does not start. */
-async function brokenTarball(build: string, formats?: string): Promise<string> {
-  const folder = owner.file(build);
-  mkdirSync(folder);
-  await ok('tar', ['-xf', newTarball, '-C', folder, '--strip-components=1']);
-  writeFileSync(join(folder, 'lib/kube-proxy.mjs'), "process.exit(process.argv.includes('--check-flags') ? 0 : 1);");
-  writeFileSync(join(folder, 'build'), build);
-  if (formats !== undefined) writeFileSync(join(folder, 'formats'), formats);
-  await ok('tar', ['-I', 'gzip -1', '-cf', `${folder}.tar.gz`, '-C', hosts.folder, build]);
-  return `${folder}.tar.gz`;
+function brokenTarball(files: { build: string; formats?: string }): Promise<string> {
+  const program = "process.exit(process.argv.includes('--check-flags') ? 0 : 1);";
+  return changeTarball(newTarball, { 'lib/kube-proxy.mjs': program, ...files });
 }
 
 test('an upgrade stops at the first host that fails, and takes it back', async () => {
-  owner.describe(await brokenTarball('broken'));
+  owner.describe(await brokenTarball({ build: 'broken' }));
   const { code, stderr } = await owner.apply();
   console.log(stderr);
   expect(stderr).toMatch(/error: host1: kube-proxy[^]*stopped at host1, which runs \S+ as before/);
@@ -82,7 +74,7 @@ test('an upgrade stops at the first host that fails, and takes it back', async (
 });
 
 test('a host is not taken back to a version that has other formats', async () => {
-  owner.describe(await brokenTarball('later', 'store=99'));
+  owner.describe(await brokenTarball({ build: 'later', formats: 'store=99' }));
   expect((await owner.apply()).stderr).toContain('stopped at host1, which keeps the new version');
   await eventually(async () => expect(await countOldNodes()).toBe(3));
 });

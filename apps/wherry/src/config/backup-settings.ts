@@ -9,7 +9,7 @@ export function makesArchives(hostBackup: HostBackup | undefined): boolean {
 }
 
 /** Returns the problems of a host's new settings for backups, if they do not work together. */
-export function hostBackupProblems(host: Host, wanted: Settings): string[] {
+export function hostBackupProblems(host: Pick<Host, 'role' | 'hostBackup'>, wanted: Settings): string[] {
   const { keys, volumes, directory, command } = wanted.hostBackup ?? {};
   const hasNewDirectory = directory !== undefined && directory !== host.hostBackup?.directory;
   if (host.role === 'worker' && !volumes && (hasNewDirectory || command !== undefined))

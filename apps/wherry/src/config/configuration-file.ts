@@ -23,7 +23,7 @@ import {
   withDefaults,
 } from './cluster-configuration.ts';
 import type { ExtraArg } from './extra-args.ts';
-import { clusterSettings } from './setting-table.ts';
+import { clusterSettings, hostSettings } from './setting-table.ts';
 import { type SettingType, type Section, isSetting } from './setting.ts';
 
 // All single values are pointers, so that an empty text or 0 is validated like any other value.
@@ -70,6 +70,10 @@ export const schemas = {
   }),
 };
 
+// As in kubeadm, the flags of the kubelet are a part of nodeRegistration.
+const { kubeletExtraArgs: _, ...otherHostSettings } = hostSettings;
+/** The content of registries.yaml, which has its own parser. */
+const registries = optional(any);
 const listedHost = object('Host', {
   ssh: text,
   role: text,
@@ -77,11 +81,14 @@ const listedHost = object('Host', {
   dockerLiveRestore: pointer(boolean),
   nodeRegistration,
   ignorePreflightErrors: optional(list(string)),
+  registries,
+  ...fieldsOf(otherHostSettings),
 });
 export const hostList = object('HostList', {
   ...typeMeta,
   tarballs: optional(list(string)),
   kubeconfig: text,
+  registries,
   hosts: optional(list(listedHost)),
 });
 

@@ -36,6 +36,13 @@ export function parseRegistries(text: string): Registries {
   return { mirrors: byHost(mirrors, 'mirrors', parseMirrors), authorities: byHost(configs, 'configs', readAuthority) };
 }
 
+/** Checks the content of a file for another host, without its certificates. @throws {Error} if it is not valid */
+export function checkRegistries(content: unknown): void {
+  const { mirrors, configs } = fieldsOf(content, 'registries', ['mirrors', 'configs']);
+  byHost(mirrors, 'registries.mirrors', parseMirrors);
+  byHost(configs, 'registries.configs', parseAuthorityPath);
+}
+
 function byHost<T>(value: unknown, path: string, read: (entry: unknown, path: string) => T): Map<string, T> {
   const entries = Object.entries(fieldsOf(value, path)).map(([host, entry]) => {
     if (!hostPattern.test(host)) throw new Error(`${path}: ${JSON.stringify(host)} is not HOST or HOST:PORT`);
@@ -56,10 +63,15 @@ function parseMirrors(entry: unknown, path: string): string[] {
   });
 }
 
-function readAuthority(entry: unknown, path: string): string {
+function parseAuthorityPath(entry: unknown, path: string): string {
   const { ca_file: file } = fieldsOf(fieldsOf(entry, path, ['tls'])['tls'], `${path}.tls`, ['ca_file']);
   if (typeof file !== 'string' || !file.startsWith('/'))
     throw new Error(`${path}.tls.ca_file must be an absolute path`);
+  return file;
+}
+
+function readAuthority(entry: unknown, path: string): string {
+  const file = parseAuthorityPath(entry, path);
   try {
     const pem = readTextFileSync(file);
     const certificates = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [pem];

@@ -1,3 +1,4 @@
+import { hostOfUrl } from '@wherry/basics';
 import {
   bool,
   CliError,
@@ -8,6 +9,9 @@ import {
   UsageError,
 } from '@wherry/command-line';
 import { clusterService } from '@wherry/store/etcd-proto';
+import { readJoinedHost } from '../../host/host.ts';
+import { clusterPaths } from '../../host/paths.ts';
+import { removeFromClusterInfo } from '../../life-cycle/remove/reset.ts';
 import {
   EtcdClient,
   NoMemberError,
@@ -74,7 +78,12 @@ const removeCommand = defineCommand({
   flags: etcdConnectionFlags,
   run: (invocation) =>
     changeMember(invocation, async (etcd, id) => {
-      const { header } = await etcd.call(clusterService.memberRemove, { id });
+      const before = await etcd.call(clusterService.memberList, { linearizable: false });
+      const { header, members } = await etcd.call(clusterService.memberRemove, { id });
+      const removed = before.members.find((member) => member.id === id);
+      await forgetApiserver(invocation.flags, removed, members).catch(({ message }: Error) =>
+        invocation.err(`Warning: the ConfigMap cluster-info may still list the apiserver of this member: ${message}`),
+      );
       return `removed from cluster ${formatMemberId(header?.clusterId ?? 0)}`;
     }),
 });
@@ -121,6 +130,23 @@ async function changeMember(
   const id = parseMemberId(text);
   using etcd = new EtcdClient(invocation.flags);
   invocation.out(`Member ${formatMemberId(id).padStart(16)} ${await change(etcd, id)}\n`);
+}
+
+/** Removes the apiserver of a former member from the list that daemons and new hosts use, as `reset` does. */
+async function forgetApiserver(
+  { home, endpoints }: Invocation<typeof etcdConnectionFlags>['flags'],
+  removed: EtcdMember | undefined,
+  remaining: readonly EtcdMember[],
+): Promise<void> {
+  const [url] = removed?.clientUrls ?? [];
+  // With --endpoints, the store may belong to another cluster than this host.
+  if (url === undefined || endpoints.length > 0) return;
+  const paths = clusterPaths(home || undefined);
+  const host = readJoinedHost(paths);
+  const nodeIp = hostOfUrl(new URL(url));
+  const others = remaining.flatMap(({ clientUrls }) => clientUrls);
+  if (host === undefined || others.some((other) => hostOfUrl(new URL(other)) === nodeIp)) return;
+  await removeFromClusterInfo(paths, { ...host, nodeIp }, others);
 }
 
 function memberTable(members: readonly EtcdMember[]): OutputTable {

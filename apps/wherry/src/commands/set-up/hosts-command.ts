@@ -1,10 +1,34 @@
 import { resolve } from 'node:path';
-import { bool, type CommandSpec, defineCommand, readInput, string, UsageError } from '@wherry/command-line';
+import {
+  bool,
+  type CommandSpec,
+  defineCommand,
+  duration,
+  type Invocation,
+  readInput,
+  string,
+  UsageError,
+} from '@wherry/command-line';
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import { applyPlan, preparePlan } from '../../life-cycle/remote-hosts/apply.ts';
-import { parseHostsFile } from '../../life-cycle/remote-hosts/hosts-file.ts';
+import { changedNames } from '../../life-cycle/remote-hosts/host-settings.ts';
+import { type HostsFile, parseHostsFile } from '../../life-cycle/remote-hosts/hosts-file.ts';
+import type { Plan } from '../../life-cycle/remote-hosts/plan.ts';
+import { prepareRemoval, removalWarnings, removeHost } from '../../life-cycle/remote-hosts/remove-host.ts';
+import type { SshAccess } from '../../life-cycle/remote-hosts/ssh.ts';
 import { requireArguments } from '../flags.ts';
-import { printableLine, printTable } from '../output.ts';
+import { confirm, printableLine, printTable } from '../output.ts';
+import { sudoPasswordFrom } from './sudo-password.ts';
+
+const maxDrainMs = 24 * 3_600_000;
+
+const sharedFlags = {
+  filename: string('File with a HostList, and optionally a ClusterConfiguration', '', { short: 'f' }),
+  'dry-run': bool('Only read the state of the hosts, and show the plan'),
+  'ssh-config': string('Configuration file for ssh, instead of ~/.ssh/config'),
+  'sudo-password-stdin': bool('Read the password for sudo from standard input, instead of asking for it'),
+  'drain-timeout': duration('Time limit for draining one node', 300_000),
+};
 
 const applyCommand = defineCommand({
   name: 'apply',
@@ -12,38 +36,76 @@ const applyCommand = defineCommand({
   usage: '-f FILE [flags]',
   description: `Install Wherry on the hosts in a file, create the cluster, join new hosts, upgrade the others, and write the kubeconfig.
 
-The command uses your ssh with its configuration and host keys. It needs root or sudo without a password. If a host is
-unreachable or belongs to another cluster, nothing is changed. It is safe to run the command again if it was interrupted.
+The command uses your ssh with its configuration and host keys. It needs root or sudo, and asks once if sudo needs a
+password. If a host is unreachable or belongs to another cluster, nothing is changed. It is safe to run the command again
+if it was interrupted.
 
 An upgrade takes a backup, and goes host by host, control planes first. It stops at the first host that fails, and takes
 that host back to its version if the formats of the data allow it. No host is ever reset.`,
   examples: `# Show the plan, and then apply it
 wherry hosts apply -f hosts.yaml --dry-run
-wherry hosts apply -f hosts.yaml`,
+wherry hosts apply -f hosts.yaml
+
+# Move the pods off each node before its upgrade
+wherry hosts apply -f hosts.yaml --drain`,
   flags: {
-    filename: string('File with a HostList, and optionally a ClusterConfiguration', '', { short: 'f' }),
-    'dry-run': bool('Only read the state of the hosts, and show the plan'),
-    'ssh-config': string('Configuration file for ssh, instead of ~/.ssh/config'),
+    ...sharedFlags,
+    drain: bool(
+      'Drain each node before its upgrade, and uncordon it afterwards; this deletes the data of emptyDir volumes',
+    ),
+    'install-missing': bool('Install missing programs and the container runtime on new hosts, from their distribution'),
+    'update-settings': bool("Apply the hosts' settings and registries in the file also to hosts that have joined"),
   },
   run: async (invocation) => {
     requireArguments(invocation, []);
-    const { flags, io, out, err } = invocation;
-    if (flags.filename === '') throw new UsageError('-f is required');
-    if (invocation.session.flags.kubeconfig)
-      throw new UsageError('--kubeconfig does not apply; set the field "kubeconfig" in the file');
+    const { flags, out, err } = invocation;
+    if (invocation.changed('drain-timeout') && !flags.drain) throw new UsageError('--drain-timeout requires --drain');
     await withPlainErrors(async () => {
-      const file = parseHostsFile(await readInput(flags.filename, io), resolve(io.cwd, flags.filename));
-      const plan = await preparePlan(file, flags['ssh-config'] || undefined);
-      const rows = plan.hosts.map(({ ssh, nodeName, role, action, previous, tarball }) => {
-        const from = action === 'upgrade' ? `${previous} -> ` : '';
-        return [ssh, nodeName, role, action, from + tarball.version];
+      const { file, access } = await readSharedFlags(invocation);
+      const plan = await preparePlan(file, access, {
+        drainTimeoutMs: flags.drain ? flags['drain-timeout'] : undefined,
+        installMissing: flags['install-missing'],
+        updateSettings: flags['update-settings'],
       });
-      printTable(
-        { flags: { output: '' }, out },
-        { columns: ['HOST', 'NODE', 'ROLE', 'ACTION', 'VERSION'], rows, json: rows },
-      );
+      printPlan(plan, out);
       for (const warning of plan.warnings) err(`Warning: ${printableLine(warning)}\n`);
       if (!flags['dry-run']) out(await applyPlan(file, plan));
+    });
+  },
+});
+
+const removeCommand = defineCommand({
+  name: 'remove',
+  summary: 'Drain a host, reset it, and remove it from its cluster',
+  usage: 'NAME -f FILE [flags]',
+  description: `Drain a host, run "wherry reset" on it, and delete its Node. A control plane also leaves the store.
+
+NAME is the name of the node, or the field "ssh" of the host. A host that is dead is removed without a drain and a reset.
+
+The command refuses if the store would lose its majority, or if the host has the only copy of a PersistentVolume. The data
+of PersistentVolumes stays on the disk of the host. It is safe to run the command again if it was interrupted.`,
+  examples: `# Check whether a host can leave, and then remove it
+wherry hosts remove host3 -f hosts.yaml --dry-run
+wherry hosts remove host3 -f hosts.yaml`,
+  flags: {
+    ...sharedFlags,
+    'abandon-volumes': bool('Remove the host even if it has the only copy of PersistentVolumes'),
+    yes: bool('Do not ask for confirmation', false, { short: 'y' }),
+  },
+  run: async (invocation) => {
+    const [name] = requireArguments(invocation, ['NAME']);
+    if (name === '') throw new UsageError('NAME is empty');
+    const { flags, io, out, err } = invocation;
+    const options = { abandonVolumes: flags['abandon-volumes'], drainTimeoutMs: flags['drain-timeout'] };
+    await withPlainErrors(async () => {
+      const { file, access } = await readSharedFlags(invocation);
+      const removal = await prepareRemoval(file, access, name, options);
+      const node = printableLine(removal.facts.nodeName);
+      for (const warning of removalWarnings(removal)) err(`Warning: ${printableLine(warning)}\n`);
+      if (flags['dry-run']) return out(`${node} can be removed.\n`);
+      const question = `This removes ${node} and its pods from the cluster. Continue?`;
+      if (!flags.yes) await confirm(io, 'removal', question, 'use --yes to remove the host');
+      out(await removeHost(file, removal, options));
     });
   },
 });
@@ -53,5 +115,39 @@ export const hostsCommand: CommandSpec = {
   summary: 'Install, join and upgrade all hosts of a cluster over SSH, from one file',
   usage: 'SUBCOMMAND',
   flags: {},
-  subcommands: [applyCommand],
+  subcommands: [applyCommand, removeCommand],
 };
+
+async function readSharedFlags({
+  flags,
+  io,
+  session,
+}: Pick<Invocation<typeof sharedFlags>, 'flags' | 'io' | 'session'>): Promise<{ file: HostsFile; access: SshAccess }> {
+  if (flags.filename === '') throw new UsageError('-f is required');
+  if (session.flags.kubeconfig)
+    throw new UsageError('--kubeconfig does not apply; set the field "kubeconfig" in the file');
+  if (flags.filename === '-' && flags['sudo-password-stdin'])
+    throw new UsageError('the file and the password cannot both come from standard input');
+  if (flags['drain-timeout'] < 1_000 || flags['drain-timeout'] > maxDrainMs)
+    throw new UsageError('--drain-timeout must be between 1s and 24h');
+  const file = parseHostsFile(await readInput(flags.filename, io), resolve(io.cwd, flags.filename));
+  const sudoPassword = await sudoPasswordFrom(io, flags['sudo-password-stdin']);
+  return { file, access: { sshConfig: flags['ssh-config'] || undefined, sudoPassword } };
+}
+
+function printPlan({ hosts }: Plan, out: (text: string) => void): void {
+  const rows = hosts.map(({ ssh, nodeName, role, action, previous, tarball, changes }) => {
+    const from = action === 'upgrade' ? `${previous} -> ` : '';
+    return [
+      ssh,
+      nodeName,
+      role,
+      action,
+      from + tarball.version,
+      tarball.arch,
+      changedNames(changes).join(',') || '<none>',
+    ];
+  });
+  const columns = ['HOST', 'NODE', 'ROLE', 'ACTION', 'VERSION', 'ARCH', 'NEW SETTINGS'];
+  printTable({ flags: { output: '' }, out }, { columns, rows, json: rows });
+}

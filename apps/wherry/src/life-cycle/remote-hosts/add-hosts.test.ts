@@ -2,8 +2,10 @@ import { expect, test } from 'vitest';
 import { setUpFlags } from './add-hosts.ts';
 import { parseHostsFile } from './hosts-file.ts';
 
-test('dockerLiveRestore gives init and join their flag', () => {
+test('dockerLiveRestore and --install-missing give init and join their flags', () => {
   const hosts = [true, false].map((dockerLiveRestore) => ({ ssh: 'a', role: 'control-plane', dockerLiveRestore }));
   const text = JSON.stringify({ apiVersion: 'wherry.io/v1', kind: 'HostList', tarballs: ['a'], hosts });
-  expect(parseHostsFile(text, '/f').hosts.map(setUpFlags)).toEqual([['--docker-live-restore'], []]);
+  const listed = parseHostsFile(text, '/f').hosts;
+  expect(listed.map((host) => setUpFlags(host, {}))).toEqual([['--docker-live-restore'], []]);
+  expect(setUpFlags(listed[0]!, { installMissing: true })).toEqual(['--docker-live-restore', '--install-missing']);
 });

@@ -1,25 +1,29 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import type { Node } from '@wherry/api';
 import { readTextFile, shellWord, writeFileAtomically } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { parseDocument } from 'yaml';
 import { caCertHashes } from '../../certs/bootstrap/ca-cert-hash.ts';
 import { Progress } from '../../host/progress.ts';
 import { addHosts } from './add-hosts.ts';
-import { readHostState, readNodes } from './host-state.ts';
+import { readObjects } from './cluster-api.ts';
+import { type HostMessage, mergeMessages } from './host-messages.ts';
+import { configureHosts } from './host-settings.ts';
+import { type FoundHost, readHostState } from './host-state.ts';
 import type { HostsFile } from './hosts-file.ts';
-import { type Plan, planHosts, type PlannedHost } from './plan.ts';
-import { onEachHost, runOnHost } from './ssh.ts';
+import { type ApplyOptions, type Plan, planHosts } from './plan.ts';
+import { onEachHost, runOnHost, type SshAccess } from './ssh.ts';
 import { readTarball } from './tarball.ts';
 import { upgradeHosts } from './upgrade-hosts.ts';
 
 /** Reads the state of all hosts, and changes nothing. No state is kept on this machine between two runs. */
-export async function preparePlan(file: HostsFile, sshConfig: string | undefined): Promise<Plan> {
+export async function preparePlan(file: HostsFile, access: SshAccess, options: ApplyOptions): Promise<Plan> {
   const tarballs = await Promise.all(file.tarballs.map(readTarball));
-  const targets = file.hosts.map((host) => ({ ...host, sshConfig }));
+  const targets = file.hosts.map((host) => ({ ...host, ...access }));
   const found = await onEachHost(targets, async (host) => ({ ...host, ...(await readHostState(host)) }));
-  const plan = planHosts(found, tarballs, file.cluster);
+  const plan = planHosts(found, tarballs, file.cluster, options);
   await checkKubeconfig(file.kubeconfig, plan.first);
   return { ...plan, warnings: [...plan.warnings, ...(await compareNodes(plan))] };
 }
@@ -27,16 +31,31 @@ export async function preparePlan(file: HostsFile, sshConfig: string | undefined
 /** Returns a message for the user. */
 export async function applyPlan({ cluster, kubeconfig }: HostsFile, plan: Plan): Promise<string> {
   const progress = new Progress();
-  // A new host must not be newer than a control plane.
-  await upgradeHosts(plan, progress);
-  await addHosts(plan, cluster, progress);
-  await mkdir(dirname(kubeconfig), { recursive: true });
-  await writeFileAtomically(kubeconfig, await runOnHost(plan.first, ['cat /etc/wherry/admin.kubeconfig']));
+  const warnings: HostMessage[] = [];
+  try {
+    // A new host must not be newer than a control plane.
+    await upgradeHosts(plan, progress, warnings);
+    await configureHosts(
+      plan.hosts.filter(({ record }) => record?.complete),
+      progress,
+      warnings,
+    );
+    await addHosts(plan, cluster, progress, warnings);
+    await fetchKubeconfig(kubeconfig, plan.first);
+  } finally {
+    for (const warning of mergeMessages(warnings)) progress.warn(warning);
+  }
   return `\nAll hosts are up to date. To use the cluster, run:\n\n  export KUBECONFIG=${shellWord(kubeconfig)}\n`;
 }
 
+/** Writes the administrator's kubeconfig to a path that has passed `checkKubeconfig`. */
+export async function fetchKubeconfig(path: string, plane: FoundHost): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  await writeFileAtomically(path, await runOnHost(plane, ['cat /etc/wherry/admin.kubeconfig']));
+}
+
 /** The kubeconfig of an earlier run ties the file to its cluster. No other file is ever replaced. */
-async function checkKubeconfig(path: string, first: PlannedHost): Promise<void> {
+export async function checkKubeconfig(path: string, first: FoundHost): Promise<void> {
   if (!existsSync(path)) return;
   const document = parseDocument(await readTextFile(path));
   const authority = document.getIn(['clusters', 0, 'cluster', 'certificate-authority-data']);
@@ -50,7 +69,7 @@ async function checkKubeconfig(path: string, first: PlannedHost): Promise<void> 
 async function compareNodes({ first, hosts }: Plan): Promise<string[]> {
   if (first.action === 'init') return [];
   try {
-    const names = (await readNodes(first)).map(({ metadata }) => metadata.name);
+    const names = (await readObjects<Node>(first, 'nodes')).map(({ metadata }) => metadata.name);
     const unlisted = names.filter((name) => !hosts.some(({ nodeName }) => nodeName === name));
     const deleted = hosts.filter(({ action, nodeName }) => action !== 'join' && !names.includes(nodeName));
     return [

@@ -1,9 +1,9 @@
-import type { Node } from '@wherry/api';
 import { CliError } from '@wherry/command-line';
 import { caCertHashes } from '../../certs/bootstrap/ca-cert-hash.ts';
 import type { Host } from '../../config/host.ts';
 import { setupOf } from '../../config/setup.ts';
 import { decodeHost, type StoredHost } from '../../config/stored-host.ts';
+import type { ListedHost } from './hosts-file.ts';
 import { runOnHost, type SshTarget } from './ssh.ts';
 import { firstFormats } from './tarball.ts';
 
@@ -11,7 +11,7 @@ export interface HostState {
   hostname: string;
   bootId: string;
   arch: string;
-  record: Omit<Host, 'runtimeEndpoint'> | undefined;
+  record: Host | undefined;
   /** The hashes of the authorities that the host trusts. There are two while one replaces the other. */
   authorities: string[];
   /** The version of the command `wherry`; empty if there is none. */
@@ -25,7 +25,13 @@ export interface HostState {
   /** The last version that worked, and its formats. The version is empty unless the daemons come from a package. */
   previous: string;
   formats: string;
+  /** The content of registries.yaml; empty if there is none. */
+  registriesText: string;
 }
+
+export type FoundHost = ListedHost & SshTarget & HostState;
+
+export const registriesFile = '/etc/wherry/registries.yaml';
 
 /** During an upgrade, this file on the host contains the version from before. */
 export const upgradeMark = '$lib/upgrade-from';
@@ -49,6 +55,7 @@ const commands = [
   'for value in "$running" "$mark" "$previous"; do echo "$value" | line; done',
   'first "$lib/$previous/formats" | line',
   'first /var/lib/wherry/services/*.json | line',
+  `first ${registriesFile} | line`,
 ];
 
 export async function readHostState(target: SshTarget): Promise<HostState> {
@@ -65,6 +72,7 @@ export async function readHostState(target: SshTarget): Promise<HostState> {
     previous = '',
     formats,
     service = '',
+    registriesText = '',
   ] = lines.map((line) => Buffer.from(line, 'base64').toString().trim());
   try {
     return {
@@ -79,6 +87,7 @@ export async function readHostState(target: SshTarget): Promise<HostState> {
       isUpgrading: mark !== '',
       previous,
       formats: formats || firstFormats,
+      registriesText,
     };
   } catch (error) {
     if (error instanceof CliError) throw error;
@@ -86,17 +95,12 @@ export async function readHostState(target: SshTarget): Promise<HostState> {
   }
 }
 
+export function sharesCluster(one: HostState, other: HostState): boolean {
+  return one.authorities.some((hash) => other.authorities.includes(hash));
+}
+
 /** A cluster of `wherry up` cannot get other hosts. `init` and `join` refuse its host, and explain that. */
 function parseRecord(text: string, { ssh }: SshTarget): Host | undefined {
   const host = decodeHost(JSON.parse(text) as StoredHost, `${ssh}: /etc/wherry/host.json`);
   return setupOf(host).hasOtherHosts ? host : undefined;
-}
-
-export async function readNodes(controlPlane: SshTarget): Promise<Node[]> {
-  const output = await runOnHost(controlPlane, [
-    'file=/etc/wherry/super-admin.kubeconfig',
-    'test -e $file || file=/etc/wherry/admin.kubeconfig',
-    'wherry get nodes --output=json --request-timeout=20s --kubeconfig=$file',
-  ]);
-  return (JSON.parse(output) as { items: Node[] }).items;
 }

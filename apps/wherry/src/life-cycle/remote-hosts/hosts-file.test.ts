@@ -27,9 +27,24 @@ test.for<[string, unknown]>([
   ['no host has the role control-plane', { ssh: 'a', role: 'worker' }],
   ['unknown field "hosts[0].user"', { ssh: 'a', role, user: 'me' }],
   ['not a valid node name', { ssh: 'a', role, nodeRegistration: { name: 'a b' } }],
+  ['"backups" is not an absolute path', { ssh: 'a', role, hostBackup: { directory: 'backups' } }],
+  ['need backup.keys=true', { ssh: 'a', role, hostBackup: { keys: false, volumes: true } }],
+  ['a worker has no keys', { ssh: 'a', role: 'worker', hostBackup: { keys: true } }],
+  ['unknown field "registries.mirror"', { ssh: 'a', role, registries: { mirror: {} } }],
+  ['ca_file must be an absolute path', { ssh: 'a', role, registries: { configs: { a: { tls: { ca_file: 'ca' } } } } }],
   ['expected a mapping', 'a'],
 ])('reports: %s', ([message, host]) => {
   expect(() => parse(host)).toThrow(message);
+});
+
+test('the registries of a host replace those of the list', () => {
+  const registries = { configs: { a: { tls: { ca_file: '/only/on/the/host' } } } };
+  const hosts = [
+    { ssh: 'a', role },
+    { ssh: 'b', role, registries: {} },
+  ];
+  const text = JSON.stringify({ apiVersion: 'wherry.io/v1', kind: 'HostList', tarballs: ['a'], registries, hosts });
+  expect(parseHostsFile(text, '/f').hosts.map((host) => host.registries)).toEqual([registries, {}]);
 });
 
 test('no destination can be an option or shell code', () => {
@@ -52,7 +67,10 @@ test('any invalid entry gets a message that names the file', () => {
   const value = fc.jsonValue({ maxDepth: 2 });
   const entry = fc.oneof(
     value,
-    fc.record({ ssh: value, nodeIP: value, nodeRegistration: value }, { requiredKeys: [] }),
+    fc.record(
+      { ssh: value, nodeIP: value, nodeRegistration: value, hostBackup: value, registries: value },
+      { requiredKeys: [] },
+    ),
   );
   fc.assert(
     fc.property(entry, (host) => {

@@ -1,10 +1,15 @@
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { failOnProblems } from '../../checks/host-checks.ts';
+import { hostBackupProblems } from '../../config/backup-settings.ts';
 import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { type HostListEntry, parseHostsConfiguration } from '../../config/configuration-file.ts';
 import type { Host } from '../../config/host.ts';
+import { hostSettings } from '../../config/setting-table.ts';
+import { rowsOf, valueProblems } from '../../config/setting.ts';
+import type { Settings } from '../../config/settings.ts';
 import { defaultDockerEndpoint } from '../../host/paths.ts';
+import { checkRegistries } from '../../runtimes/registries-file.ts';
 import { initOptions, initProblems } from '../create/init-options.ts';
 
 export interface ListedHost extends HostListEntry {
@@ -30,17 +35,19 @@ const placeholders = { nodeName: 'host', runtimeEndpoint: defaultDockerEndpoint 
 export function parseHostsFile(text: string, path: string): HostsFile {
   const { list, cluster } = parseHostsConfiguration(text, path);
   if (list === undefined) throw new Error(`${path}: the file contains no HostList`);
-  const { hosts = [], tarballs = [], kubeconfig } = list;
-  const problems = [
-    ...hosts.flatMap((host, index) => entryProblems(host).map((problem) => `hosts[${index}]: ${problem}`)),
-    ...initProblems(initOptions({}, { cluster }, placeholders)),
-  ];
+  const { hosts = [], tarballs = [], kubeconfig, registries } = list;
+  const options = initOptions({}, { cluster }, placeholders);
+  const problems = hosts.flatMap((host, index) => {
+    const found = [...entryProblems(host), ...settingProblems(host, options.cluster)];
+    return found.map((problem) => `hosts[${index}]: ${problem}`);
+  });
+  problems.push(...initProblems(options), ...registriesProblems(registries));
   if (tarballs.length === 0) problems.push('tarballs: name a tarball of Wherry for each architecture of the hosts');
   if (!hosts.some(({ role }) => role === 'control-plane')) problems.push('hosts: no host has the role control-plane');
   failOnProblems(problems.map((problem) => `${path}: ${problem}`));
   const absolute = (name: string): string => resolve(dirname(path), name.replace(/^~(?=\/)/, homedir));
   return {
-    hosts: hosts as ListedHost[],
+    hosts: hosts.map((host) => ({ ...host, registries: host.registries ?? registries })) as ListedHost[],
     tarballs: tarballs.map(absolute),
     kubeconfig: absolute(kubeconfig || 'admin.kubeconfig'),
     cluster,
@@ -54,4 +61,24 @@ function entryProblems({ ssh = '', role = '', nodeIP, nodeRegistration }: HostLi
   if (role !== 'control-plane' && role !== 'worker')
     problems.push(`role: ${JSON.stringify(role)} is not control-plane or worker`);
   return problems;
+}
+
+function settingProblems(entry: HostListEntry, cluster: ClusterConfiguration): string[] {
+  const problems = [...valueProblems(entry, rowsOf(hostSettings)), ...registriesProblems(entry.registries)];
+  const { hostBackup } = entry as Partial<Settings>;
+  if (entry.role !== 'worker') {
+    const settings: Settings = { cluster, hostBackup: { keys: true, ...hostBackup } };
+    return [...problems, ...hostBackupProblems({ role: 'control-plane' }, settings)];
+  }
+  if (hostBackup?.keys) problems.push('hostBackup.keys: a worker has no keys of the cluster');
+  return [...problems, ...hostBackupProblems({ role: 'worker' }, { cluster, hostBackup })];
+}
+
+function registriesProblems(registries: unknown): string[] {
+  try {
+    checkRegistries(registries);
+    return [];
+  } catch (error) {
+    return [(error as Error).message];
+  }
 }

@@ -1,21 +1,29 @@
-import { isMap } from '@wherry/apimachinery';
 import { failOnProblems } from '../../checks/host-checks.ts';
-import { isSameSettings } from '../../config/change-settings.ts';
-import { withoutOwnEndpoint } from '../../config/cluster-configuration.ts';
-import { removeEmptyFields } from '../../config/settings.ts';
-import { splitAddresses } from '../../host/network/node-addresses.ts';
 import { isNewerVersion } from '../../daemons/managers/versions.ts';
-import type { HostState } from './host-state.ts';
-import type { HostsFile, ListedHost } from './hosts-file.ts';
-import type { SshTarget } from './ssh.ts';
+import { mergeMessages } from './host-messages.ts';
+import { changedNames, fixedDifferences, planSettings, type SettingChanges } from './host-settings.ts';
+import { type FoundHost, sharesCluster } from './host-state.ts';
+import type { HostsFile } from './hosts-file.ts';
 import type { Tarball } from './tarball.ts';
 
-export type FoundHost = ListedHost & SshTarget & HostState;
+const lastWithoutInstallMissing = '0.3.0';
+
+export interface ApplyOptions {
+  /** Whether hosts that have joined get the settings in the file. */
+  updateSettings?: boolean;
+  installMissing?: boolean;
+  /** Without a value, no node is drained before its upgrade. */
+  drainTimeoutMs?: number | undefined;
+}
 
 export interface PlannedHost extends FoundHost {
   nodeName: string;
   tarball: Tarball;
-  action: 'init' | 'join' | 'upgrade' | 'none';
+  action: 'init' | 'join' | 'upgrade' | 'configure' | 'none';
+  /** The settings that change. They can go with any action but `none`. */
+  changes: SettingChanges;
+  /** The names of the settings that differ from the file, and stay. */
+  kept: string[];
 }
 
 export interface Plan {
@@ -23,6 +31,7 @@ export interface Plan {
   hosts: PlannedHost[];
   /** The first control plane that has the cluster, or the one that creates it. */
   first: PlannedHost;
+  options: ApplyOptions;
   warnings: string[];
 }
 
@@ -34,6 +43,7 @@ export function planHosts(
   found: readonly FoundHost[],
   tarballs: readonly Tarball[],
   cluster: HostsFile['cluster'],
+  options: ApplyOptions = {},
 ): Plan {
   failOnProblems(tarballProblems(found, tarballs));
   const planes = found.filter(({ role }) => role === 'control-plane');
@@ -44,10 +54,11 @@ export function planHosts(
   const hosts = [...new Set([origin, ...planes, ...found])].map((host): PlannedHost => {
     const tarball = tarballs.find(({ arch }) => arch === host.arch)!;
     const nodeName = (host.nodeRegistration?.name ?? host.record?.nodeName ?? host.hostname).toLowerCase();
-    if (host.record?.complete !== true)
-      return { ...host, nodeName, tarball, action: host === origin ? 'init' : 'join' };
+    const planned = { ...host, nodeName, tarball, ...planSettings(host, options.updateSettings === true) };
+    if (host.record?.complete !== true) return { ...planned, action: host === origin ? 'init' : 'join' };
     const isCurrent = !host.isUpgrading && host.running.every((version) => version === tarball.version);
-    return { ...host, nodeName, tarball, action: isCurrent ? 'none' : 'upgrade' };
+    if (!isCurrent) return { ...planned, action: 'upgrade' };
+    return { ...planned, action: changedNames(planned.changes).length > 0 ? 'configure' : 'none' };
   });
   const first = hosts[0]!;
   failOnProblems(
@@ -57,16 +68,23 @@ export function planHosts(
       return problem === undefined ? [] : `${host.ssh} ${problem}`;
     }),
   );
-  return {
-    hosts,
-    first,
-    warnings: hosts.flatMap((host) => settingsWarnings(host, host === first ? cluster : undefined)),
-  };
+  if (options.installMissing === true) failOnProblems(installMissingProblems(hosts));
+  return { hosts, first, options, warnings: settingsWarnings(hosts, cluster) };
+}
+
+function installMissingProblems(hosts: readonly PlannedHost[]): string[] {
+  const version = hosts.find(({ record }) => record?.complete !== true)?.tarball.version;
+  if (version === undefined || isNewerVersion(version, lastWithoutInstallMissing)) return [];
+  return [
+    `Wherry ${releaseOf(version)} has no --install-missing; use a newer tarball, or install the programs and omit the flag`,
+  ];
 }
 
 function tarballProblems(hosts: readonly FoundHost[], tarballs: readonly Tarball[]): string[] {
-  if (new Set(tarballs.map(({ version }) => releaseOf(version))).size > 1)
-    return ['the tarballs have different versions'];
+  const releases = new Set(tarballs.map(({ version }) => releaseOf(version)));
+  if (releases.size > 1) return [`the tarballs have different versions: ${[...releases].join(', ')}`];
+  if (new Set(tarballs.map(({ formats }) => formats)).size > 1)
+    return ['the tarballs have different formats of the store; build them from one commit'];
   return hosts.flatMap(({ ssh, arch }) => {
     const { length } = tarballs.filter((tarball) => tarball.arch === arch);
     return length === 1 ? [] : `${ssh} needs one tarball for ${JSON.stringify(arch)}, but the file names ${length}`;
@@ -88,7 +106,7 @@ function membershipProblem(host: PlannedHost, first: PlannedHost): string | unde
   if (authorities.length === 0) return record?.complete ? 'has lost /etc/wherry/pki/ca.crt' : undefined;
   if (first.action === 'init' && first.record?.store?.state !== 'new')
     return `has a cluster, but the file lists no control plane that "wherry init" or "wherry join" has set up; ${remedy}`;
-  if (authorities.some((hash) => first.authorities.includes(hash))) return undefined;
+  if (sharesCluster(host, first)) return undefined;
   const missed =
     role === 'worker' ? '. If it was off while the keys were replaced, run "wherry join" there instead' : '';
   return `belongs to another cluster than ${first.ssh}; ${remedy}${missed}`;
@@ -103,29 +121,19 @@ function versionProblem({ record, hasServices, running, tarball }: PlannedHost):
   return newer && `runs ${JSON.stringify(newer)}, which is newer than the tarball`;
 }
 
+/** Removes the build, which differs between architectures. A version such as 1.0.0-rc.1 has a hyphen too. */
 function releaseOf(version: string): string {
-  return version.replace(/-.*/s, '');
+  return version.replace(/-[^-]*$/, '');
 }
 
-/** The settings in the file apply only to new hosts, so that the file never undoes `wherry settings`. */
-function settingsWarnings(
-  { ssh, record, nodeIP, nodeRegistration }: PlannedHost,
-  cluster: HostsFile['cluster'],
-): string[] {
-  if (record?.complete !== true) return [];
-  const wanted = {
-    ...(cluster && withoutOwnEndpoint(cluster, record.nodeIp)),
-    kubeletExtraArgs: nodeRegistration?.kubeletExtraArgs,
-  };
-  const present = { backup: { interval: '0' }, ...record.cluster, kubeletExtraArgs: record.kubeletExtraArgs };
-  const fields = differences(removeEmptyFields(wanted), present, []);
-  if (splitAddresses(nodeIP).some((ip) => ip !== record.nodeIp && ip !== record.secondaryNodeIp)) fields.push('nodeIP');
-  return fields.length === 0 ? [] : [`${ssh} keeps its settings, which differ from the file in ${fields.join(', ')}`];
-}
-
-function differences(wanted: unknown, present: unknown, path: readonly string[]): string[] {
-  if (!isMap(wanted)) return isSameSettings(wanted, present) ? [] : [path.join('.')];
-  return Object.entries(wanted).flatMap(([key, value]) =>
-    differences(value, isMap(present) ? present[key] : undefined, [...path, key]),
-  );
+function settingsWarnings(hosts: readonly PlannedHost[], cluster: HostsFile['cluster']): string[] {
+  const warnings = hosts.flatMap((host, index) => {
+    const fixed = fixedDifferences(host, index === 0 ? cluster : undefined);
+    const texts: string[] = [];
+    if (fixed.length > 0) texts.push(`the file differs in ${fixed.join(', ')}, which only a new host or cluster gets`);
+    if (host.kept.length > 0)
+      texts.push(`the file differs in ${host.kept.join(', ')}; use --update-settings to apply it`);
+    return texts.map((text) => ({ ssh: host.ssh, text }));
+  });
+  return mergeMessages(warnings);
 }

@@ -1,8 +1,10 @@
-import { isNodeReady } from '@wherry/api';
+import { isNodeReady, type Node } from '@wherry/api';
 import { retry } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import type { Progress } from '../../host/progress.ts';
-import { readHostState, readNodes, upgradeMark } from './host-state.ts';
+import { drainNode, readNode, readObjects, undoCordon } from './cluster-api.ts';
+import type { HostMessage } from './host-messages.ts';
+import { readHostState, upgradeMark } from './host-state.ts';
 import type { Plan, PlannedHost } from './plan.ts';
 import { changeHost, runOnHost } from './ssh.ts';
 import { installTarball } from './tarball.ts';
@@ -10,10 +12,19 @@ import { installTarball } from './tarball.ts';
 const readyLimits = { timeoutMs: 180_000, intervalMs: 1_000 };
 
 /** Takes a backup, and upgrades one host after another. The first failure ends the upgrade. */
-export async function upgradeHosts({ hosts, first }: Plan, progress: Progress): Promise<void> {
+export async function upgradeHosts(
+  { hosts, first, options }: Plan,
+  progress: Progress,
+  warnings: HostMessage[],
+): Promise<void> {
+  const { drainTimeoutMs } = options;
   const outdated = hosts.filter(({ action }) => action === 'upgrade');
   for (const host of outdated) {
-    let warnings: string[] = [];
+    // An interrupted run may have drained the node. Its mark stays until the node is uncordoned.
+    const finish = async (): Promise<void> => {
+      if (drainTimeoutMs !== undefined || host.isUpgrading) await undoCordon(first, host.nodeName);
+      await runOnHost(host, [`rm -f ${upgradeMark}`]);
+    };
     try {
       await progress.step(`install on ${host.ssh}`, async () => {
         await runOnHost(host, [`echo "$1" > ${upgradeMark}`, `sync ${upgradeMark} $lib`], { args: [host.previous] });
@@ -21,19 +32,30 @@ export async function upgradeHosts({ hosts, first }: Plan, progress: Progress): 
       });
       // Early versions have no `wherry backup`, so the new one makes the backup before any daemon changes.
       if (host === outdated[0]) await progress.step(`backup on ${first.ssh}`, () => backUp(first));
+      if (drainTimeoutMs !== undefined)
+        await progress.step(`drain ${host.nodeName}`, () => drain(first, host, drainTimeoutMs));
       await progress.step(`upgrade ${host.ssh}`, async () => {
-        warnings = await changeHost(host, ['upgrade']);
+        warnings.push(...(await changeHost(host, ['upgrade'])));
         await retry(() => requireReadyNode(first, host), readyLimits);
       });
     } catch (error) {
-      const outcome = await rollBack(host, progress).catch(
+      const outcome = await rollBack(host, progress, finish).catch(
         ({ message }: Error) => `could not be taken back: ${message}`,
       );
       throw new CliError(`${(error as Error).message}\nThe upgrade has stopped at ${host.ssh}, which ${outcome}`);
     }
-    await runOnHost(host, [`rm -f ${upgradeMark}`]);
-    for (const warning of warnings) progress.warn(warning);
+    await finish();
   }
+}
+
+/** Returns a remark if the node is not drained. */
+async function drain(plane: PlannedHost, host: PlannedHost, timeoutMs: number): Promise<string | void> {
+  // The rest of an interrupted upgrade may have to start the only apiserver.
+  if (host.running.includes(host.tarball.version)) return 'skipped, because its upgrade has begun';
+  const others = (await readObjects<Node>(plane, 'nodes')).filter(({ metadata }) => metadata.name !== host.nodeName);
+  if (!others.some((node) => isNodeReady(node) && node.spec.unschedulable !== true))
+    return 'skipped, because no other node is ready and schedulable';
+  await drainNode(plane, host.nodeName, { timeoutMs, force: false });
 }
 
 async function backUp(controlPlane: PlannedHost): Promise<string> {
@@ -44,12 +66,12 @@ async function backUp(controlPlane: PlannedHost): Promise<string> {
 }
 
 async function requireReadyNode(controlPlane: PlannedHost, { nodeName }: PlannedHost): Promise<void> {
-  const node = (await readNodes(controlPlane)).find(({ metadata }) => metadata.name === nodeName);
+  const node = await readNode(controlPlane, nodeName);
   if (!isNodeReady(node)) throw new CliError(`the node ${nodeName} is not ready`);
 }
 
 /** Returns the end of a sentence about the host. */
-async function rollBack(host: PlannedHost, progress: Progress): Promise<string> {
+async function rollBack(host: PlannedHost, progress: Progress, finish: () => Promise<void>): Promise<string> {
   const { previous, formats, tarball } = host;
   const { running, installed } = await readHostState(host);
   const hasChanged = running.some((version) => version !== previous);
@@ -59,7 +81,7 @@ async function rollBack(host: PlannedHost, progress: Progress): Promise<string> 
     if (installed !== previous)
       await runOnHost(host, ['sh "$lib/$1/install.sh" --prefix $prefix'], { args: [previous] });
     if (hasChanged) await changeHost(host, ['upgrade']);
-    await runOnHost(host, [`rm -f ${upgradeMark}`]);
+    await finish();
   });
   return `runs ${previous} as before`;
 }

@@ -1,0 +1,123 @@
+import { isMap } from '@wherry/apimachinery';
+import { CliError } from '@wherry/command-line';
+import { parseDocument, stringify } from 'yaml';
+import { isSameSettings } from '../../config/change-settings.ts';
+import { withoutOwnEndpoint } from '../../config/cluster-configuration.ts';
+import type { ExtraArg } from '../../config/extra-args.ts';
+import { hostSettings } from '../../config/setting-table.ts';
+import { rowsOf, type SettingRow, valueAt } from '../../config/setting.ts';
+import { removeEmptyFields } from '../../config/settings.ts';
+import { toSocketUrl } from '../../host/choose-runtime.ts';
+import { splitAddresses } from '../../host/network/node-addresses.ts';
+import type { Progress } from '../../host/progress.ts';
+import type { HostMessage } from './host-messages.ts';
+import { type FoundHost, registriesFile } from './host-state.ts';
+import type { HostsFile } from './hosts-file.ts';
+import { changeHost, runOnHost } from './ssh.ts';
+
+export interface SettingChanges {
+  /** The arguments of `wherry settings set`. */
+  assignments: string[];
+  /** The new content of registries.yaml. */
+  registries: string | undefined;
+}
+
+/**
+ * Compares the settings that the file names with those of a host. A new host gets them. Other hosts get them only with
+ * `mayUpdate`, so that an old file never undoes `wherry settings` unasked.
+ */
+export function planSettings(host: FoundHost, mayUpdate: boolean): { changes: SettingChanges; kept: string[] } {
+  const isNew = host.record?.complete !== true;
+  const { kubeletExtraArgs } = host.nodeRegistration ?? {};
+  // `init` and `join` get the flags of the kubelet themselves.
+  const present = isNew ? { kubeletExtraArgs } : host.record!;
+  const assignments = rowsOf(hostSettings).flatMap((row) => assignmentsOf(row, { ...host, kubeletExtraArgs }, present));
+  const all = { assignments, registries: hasOtherRegistries(host) ? stringify(host.registries) : undefined };
+  if (mayUpdate) return { changes: all, kept: [] };
+  const changes = {
+    assignments: isNew ? assignments : [],
+    registries: isNew && host.registriesText === '' ? all.registries : undefined,
+  };
+  return { changes, kept: changedNames(all).filter((name) => !changedNames(changes).includes(name)) };
+}
+
+export function changedNames({ assignments, registries }: SettingChanges): string[] {
+  const names = new Set(assignments.map((text) => text.slice(0, text.indexOf('='))));
+  return registries === undefined ? [...names] : [...names, 'registries'];
+}
+
+/** Returns the fields that differ from the file, and that apply only to a new host or cluster. */
+export function fixedDifferences(
+  { record, nodeIP, nodeRegistration }: FoundHost,
+  cluster: HostsFile['cluster'],
+): string[] {
+  if (record?.complete !== true) return [];
+  const wanted = cluster === undefined ? {} : withoutOwnEndpoint(cluster, record.nodeIp);
+  const fields = differences(removeEmptyFields(wanted), { backup: { interval: '0' }, ...record.cluster }, []);
+  if (splitAddresses(nodeIP).some((ip) => ip !== record.nodeIp && ip !== record.secondaryNodeIp)) fields.push('nodeIP');
+  const socket = nodeRegistration?.criSocket;
+  if (socket !== undefined && toSocketUrl(socket) !== record.runtimeEndpoint) fields.push('nodeRegistration.criSocket');
+  return fields;
+}
+
+/** Changes the settings of hosts that have joined. They go one at a time, so that a bad setting stops at the first. */
+export async function configureHosts(
+  hosts: readonly (FoundHost & { changes: SettingChanges })[],
+  progress: Progress,
+  warnings: HostMessage[],
+): Promise<void> {
+  for (const host of hosts.filter(({ changes }) => changedNames(changes).length > 0))
+    await progress.step(`configure ${host.ssh}`, async () => {
+      warnings.push(...(await changeSettings(host, host.changes)));
+    });
+}
+
+async function changeSettings(host: FoundHost, { assignments, registries }: SettingChanges): Promise<HostMessage[]> {
+  try {
+    if (registries !== undefined) await runOnHost(host, replaceRegistries, { input: registries });
+    return assignments.length === 0 ? [] : await changeHost(host, ['settings', 'set', ...assignments]);
+  } catch (error) {
+    throw new CliError(`${(error as Error).message}\nRemove the cause, and run the command with --update-settings`);
+  }
+}
+
+/** A file that the host rejects must not stay, because the next run would regard it as applied. */
+const replaceRegistries = [
+  `file=${registriesFile}`,
+  'put() { printf "%s\\n" "$1" > $file.new; sync $file.new; mv $file.new $file; }',
+  'before=$(test ! -e $file || cat $file)',
+  'undo() { if test -n "$before"; then put "$before"; else rm $file; fi; }',
+  'wanted=$(cat)',
+  // The input is empty if the connection has ended early.
+  'test -n "$wanted"',
+  'put "$wanted"',
+  'log=$(wherry registries 2>&1) || { undo; printf "%s\\n" "$log" >&2; exit 1; }',
+];
+
+function assignmentsOf(row: SettingRow, wanted: object, present: object): string[] {
+  const value = valueAt(wanted, row);
+  if (value === undefined) return [];
+  const before = valueAt(present, row);
+  if (row.type !== 'flags') {
+    // A switch that is off is not stored. A new host has no record yet, and may get the switch by default.
+    const isOff = row.type === 'switch' && before === undefined && 'complete' in present;
+    return isSameSettings(value, isOff ? false : before) ? [] : [`${row.name}=${value as string}`];
+  }
+  const named = (flags: unknown, name: string): ExtraArg[] => (flags as ExtraArg[]).filter((one) => one.name === name);
+  return (value as ExtraArg[])
+    .filter(({ name }) => !isSameSettings(named(value, name), named(before ?? [], name)))
+    .map((flag) => `${row.name}.${flag.name}=${flag.value}`);
+}
+
+function hasOtherRegistries({ registries, registriesText }: FoundHost): boolean {
+  if (registries === undefined) return false;
+  const present = parseDocument(registriesText);
+  return present.errors.length > 0 || !isSameSettings(registries, present.toJS() ?? {});
+}
+
+function differences(wanted: unknown, present: unknown, path: readonly string[]): string[] {
+  if (!isMap(wanted)) return isSameSettings(wanted, present) ? [] : [path.join('.')];
+  return Object.entries(wanted).flatMap(([key, value]) =>
+    differences(value, isMap(present) ? present[key] : undefined, [...path, key]),
+  );
+}

@@ -128,6 +128,22 @@ export const hostsSuites: readonly Suite[] = [
     programs: ssh,
   },
   {
+    name: 'ssh-change',
+    level: 'all',
+    minutes: 4,
+    files: 'test/hosts/ssh/{sudo,change}.test.ts',
+    covers: overSsh,
+    programs: [...ssh, 'openssl'],
+  },
+  {
+    name: 'ssh-remove',
+    level: 'all',
+    minutes: 4,
+    files: 'test/hosts/ssh/remove.test.ts',
+    covers: [...overSsh, 'apps/wherry/src/life-cycle/remove'],
+    programs: [...ssh, 'openssl'],
+  },
+  {
     name: 'ssh-upgrade',
     level: 'all',
     minutes: 7,

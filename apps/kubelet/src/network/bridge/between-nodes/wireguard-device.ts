@@ -43,7 +43,7 @@ export async function ensureDevice(options: DeviceOptions, mtu: number, links: r
   if (link === undefined) await createDevice(log);
   const state = await readDevice();
   if (state.port !== port || !keyPattern.test(state.publicKey))
-    await runWg(['set', device, 'private-key', await ensureKeyFile(options), 'listen-port', String(port)]);
+    await runWg(['set', device, 'private-key', '/dev/stdin', 'listen-port', String(port)], await ensureKey(options));
   if (link?.mtu !== mtu || !link.flags.includes('UP')) await runIpBatch([`link set ${device} mtu ${mtu} up`]);
   for (const range of ranges) await ensureFamily(range, link, log);
 }
@@ -65,9 +65,18 @@ export async function readDevice(): Promise<DeviceState> {
   return { publicKey, port: Number(listenPort), peers };
 }
 
-/** The error has only a message, because the output of `wg` can contain the private key. */
-export function runWg(args: readonly string[]): Promise<string> {
-  return runProgram('wg', args).catch(({ message }: ProgramError) => Promise.reject(new Error(message)));
+/**
+ * Runs `wg` with pipes as its input and outputs, where Node would give it Unix sockets. Ubuntu's AppArmor profile lets
+ * `wg` open no key outside /etc/wireguard, and has no rule for writing to such a socket. Pipes are not restricted.
+ *
+ * The error has only a message, because the output of `wg` can contain the private key.
+ */
+export function runWg(args: readonly string[], input = ''): Promise<string> {
+  const script = 'exec wg "$@" < <(cat) > >(cat) 2> >(cat >&2)';
+  // With a socket as its input, bash would read .bashrc.
+  return runProgram('bash', ['--norc', '-c', script, 'bash', ...args], { input }).catch(({ detail }: ProgramError) => {
+    throw new Error(`wg ${args.join(' ')}: ${detail}`);
+  });
 }
 
 async function createDevice(log: Logger): Promise<void> {
@@ -90,16 +99,18 @@ async function createDevice(log: Logger): Promise<void> {
   log.info({ implementation: 'wireguard-go' }, 'wireguard device created');
 }
 
-/** Returns the path of the private key. Other nodes learn a new key from the Node, so a lost one is replaced. */
-async function ensureKeyFile({ dir, log }: DeviceOptions): Promise<string> {
+/** Returns the private key. Other nodes learn a new key from the Node, so a lost one is replaced. */
+async function ensureKey({ dir, log }: DeviceOptions): Promise<string> {
   const path = join(dir, 'wireguard.key');
   if (existsSync(path)) {
-    if (keyPattern.test((await readFile(path, 'utf8')).trimEnd())) return path;
+    const stored = await readFile(path, 'utf8');
+    if (keyPattern.test(stored.trimEnd())) return stored;
     log.warn({ path }, 'damaged wireguard key replaced');
   }
   await mkdir(dir, { recursive: true });
-  await writeFileAtomically(path, await runWg(['genkey']));
-  return path;
+  const key = await runWg(['genkey']);
+  await writeFileAtomically(path, key);
+  return key;
 }
 
 /** One route leads to all other nodes, because WireGuard chooses the peer. */

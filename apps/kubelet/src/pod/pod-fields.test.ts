@@ -177,7 +177,7 @@ const podSecurityContext: Record<keyof PodSecurityContext, Fate> = {
   runAsGroup: identity,
   runAsNonRoot: identity,
   runAsUser: identity,
-  seLinuxChangePolicy: unused('Docker does not relabel the files of mounted directories.'),
+  seLinuxChangePolicy: unused('Volumes are never mounted with the SELinux context of a pod.'),
   seLinuxOptions: macLabels,
   seccompProfile: seccomp,
   supplementalGroups: groups,

@@ -9,6 +9,7 @@ import type { KubeletContext } from '../options.ts';
 import type { RuntimeOptions } from '../runtime/container-config.ts';
 import { openFilesLimit } from '../runtime/open-files.ts';
 import { readNodeMemory } from '../stats/node-usage.ts';
+import { labelPodDirectories } from '../volumes/disk/selinux-labels.ts';
 
 type OpenRuntime = Pick<LocalNode, 'runtime' | 'imageService'>;
 
@@ -42,6 +43,7 @@ export async function openLocalNode(
   });
   // The manifests of CSI drivers mount these folders with the type Directory.
   for (const name of ['pods', 'plugins']) await mkdir(`${flags.rootDir}/${name}`, { recursive: true, mode: 0o750 });
+  await labelPodDirectories(`${flags.rootDir}/pods`, flags.podLogsDir, context.log);
   // No pod worker runs yet, so the mounts below the directory do not change. Pods without drivers work after a failure.
   if (flags.shareRootDir)
     await makeShared(flags.rootDir).catch((err: unknown) => context.log.error({ err }, 'root directory not shared'));

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
+  localPath,
   volumeAnnotations,
   volumeClaimNameOf,
   type Container,
@@ -19,6 +20,7 @@ import type { SizeBudget } from '../size-budget.ts';
 import { configMapPlugin } from './config-map.ts';
 import { mountsBelow, unmount } from './disk/mounts.ts';
 import { PodPaths } from './disk/pod-paths.ts';
+import { labelSharedVolume } from './disk/selinux-labels.ts';
 import { bindSubPath, checkSubPath } from './disk/sub-path.ts';
 import { VolumeError, VolumePendingError } from './disk/volume-error.ts';
 import { VolumeRecords } from './disk/volume-records.ts';
@@ -79,6 +81,7 @@ export class VolumeManager {
   readonly #records: VolumeRecords;
   readonly #mounted: VolumeObserver;
   readonly #local: LocalPlugin;
+  readonly #log: Logger | undefined;
   readonly #plugins: readonly VolumePlugin[];
   /** The volumes of each pod, by uid and by name of the volume. */
   readonly #pods = new Map<string, Map<string, ReadyVolume>>();
@@ -92,6 +95,7 @@ export class VolumeManager {
   ) {
     this.#local = new LocalPlugin(log);
     this.#plugins = [...privatePlugins, hostPathPlugin, nfsPlugin, this.#local, ...otherPlugins];
+    this.#log = log;
     this.#rootDir = rootDir;
     this.#mounted = mounted;
     this.#records = new VolumeRecords(rootDir);
@@ -208,6 +212,7 @@ export class VolumeManager {
     env: ReadonlyMap<string, string>,
     images: ReadonlyMap<string, VolumeImage>,
   ): Promise<ContainerMount[]> {
+    await this.#labelLocalPathVolumes(pod, container);
     const mounts: ContainerMount[] = [];
     const budget = processBudget('the subpaths');
     for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
@@ -241,6 +246,14 @@ export class VolumeManager {
       });
     }
     return mounts;
+  }
+
+  /** Other persistent volumes and paths of the host keep the labels that their owner gave them. */
+  async #labelLocalPathVolumes(pod: Pod, { volumeMounts = [] }: Container): Promise<void> {
+    for (const [name, { path, claimed }] of this.readyVolumes(pod.metadata.uid)) {
+      const isLocalPath = claimed?.metadata.annotations?.[volumeAnnotations.provisionedBy] === localPath.provisioner;
+      if (isLocalPath && volumeMounts.some((mount) => mount.name === name)) await labelSharedVolume(path, this.#log);
+    }
   }
 
   /** Removes the volumes of a pod that has ended. Only the termination messages of its containers stay. */

@@ -2,6 +2,7 @@ import { readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { parseMountTable, runProgram, supportsTmpfsNoswap } from '@wherry/basics';
 import { ignoreMissing } from '../../files.ts';
+import { hasSeLinux } from './selinux-labels.ts';
 import { VolumeError } from './volume-error.ts';
 
 /** Returns the mount points at or below a directory, deepest first. */
@@ -63,7 +64,9 @@ export async function mountTmpfs(dir: string, sizeBytes: number): Promise<boolea
   if (await isMounted(dir)) return false;
   const size = sizeBytes > 0 ? ['-o', `size=${sizeBytes}`] : [];
   const noswap = (await canPreventSwapping(dirname(dir))) ? ['-o', 'noswap'] : [];
-  await mount({ flags: ['-t', 'tmpfs', ...size, ...noswap], source: 'tmpfs', dir });
+  // The mount keeps the label of its directory, because the runtime may be unable to relabel the default type.
+  const label = hasSeLinux() ? ['-o', 'rootcontext=@target'] : [];
+  await mount({ flags: ['-t', 'tmpfs', ...size, ...noswap, ...label], source: 'tmpfs', dir });
   return true;
 }
 

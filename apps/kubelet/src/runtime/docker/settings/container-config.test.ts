@@ -283,6 +283,19 @@ test('with SELinux, only the files of the pod get its label, and a colon in a pa
   });
 });
 
+test('a privileged container does not relabel the files of its pod', () => {
+  const mounts = [{ source: '/s', target: '/token', readOnly: true, relabel: true }];
+  const host = hostOf({ securityContext: { privileged: true } }, {}, { mounts, engine: { ...engine, seLinux: true } });
+  expect(host?.Binds).toBeUndefined();
+  expect(host?.Mounts).toMatchObject([{ Target: '/token' }]);
+});
+
+test('the sandbox has the SELinux level of its pod', () => {
+  const pod = podOf({ securityContext: { seLinuxOptions: { level: 's0:c1,c2' } } });
+  const config = createSandboxConfig(owner, 'pause', { pod, attempt: 0, hostname: 'p', placement: {} }, limits);
+  expect(config.HostConfig?.SecurityOpt).toContain('label=level:s0:c1,c2');
+});
+
 test.for([
   ['29.1.3', 12],
   ['29.1.4', 64],

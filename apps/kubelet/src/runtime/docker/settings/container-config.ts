@@ -20,7 +20,7 @@ import type { RuntimeInfo } from '../../container-runtime.ts';
 import { containerLabels, podLabels } from '../../labels.ts';
 import { mountConfig } from './mount-settings.ts';
 import { dockerName } from './names.ts';
-import { securityOptions } from './security-options.ts';
+import { labelOptions, securityOptions } from './security-options.ts';
 
 export interface ContainerInput extends Omit<ContainerConfig, 'imageUser' | 'seccompFile' | 'hostname'> {
   readonly owner: ContainerOwner;
@@ -54,7 +54,8 @@ export function createSandboxConfig(
       IpcMode: pod.spec.hostIPC ? 'host' : 'shareable',
       PidMode: pod.spec.hostPID ? 'host' : '',
       LogConfig: { Type: 'none', Config: {} },
-      SecurityOpt: ['no-new-privileges'],
+      // The pod's /dev/shm gets the SELinux level of the sandbox.
+      SecurityOpt: ['no-new-privileges', ...labelOptions(pod.spec.securityContext?.seLinuxOptions)],
       CpuShares: 2,
       OomScoreAdj: Math.max(sandboxOomScore, limits.lowestOomScore),
       ...placementSettings(placement),

@@ -9,8 +9,10 @@ const needsShortIds = /^(28\.|29\.0\.|29\.1\.[0-3](?!\d))/;
 
 /** Creates Docker's settings for the mounts of a container. Only the older form, a text, can ask for SELinux labels. */
 export function mountConfig(mounts: readonly ContainerMount[], container: Container, engine: RuntimeInfo): HostConfig {
+  // A privileged container needs no labels, and its own would lock out the other containers of the pod.
+  const isConfined = engine.seLinux && container.securityContext?.privileged !== true;
   const { labelled = [], others = [] } = Object.groupBy(mounts, ({ relabel, source, target }) =>
-    engine.seLinux && relabel && !`${source}${target}`.includes(':') ? 'labelled' : 'others',
+    isConfined && relabel && !`${source}${target}`.includes(':') ? 'labelled' : 'others',
   );
   const Binds = labelled.map(
     ({ source, target, readOnly, propagation = 'rprivate' }) =>

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import type { Container, Pod } from '@wherry/api';
+import type { Container, Pod, SecurityContext } from '@wherry/api';
 import { seccompProfile, appArmorProfile } from '../../../pod/settings/security-profiles.ts';
 import type { RuntimeInfo } from '../../container-runtime.ts';
 
@@ -23,11 +23,14 @@ export function securityOptions(
   const profile = appArmorProfile(pod, container);
   if (profile?.type === 'Unconfined' && appArmor) options.push('apparmor=unconfined');
   if (profile?.type === 'Localhost') options.push(localAppArmorOption(profile.localhostProfile ?? ''));
-  const labels = container.securityContext?.seLinuxOptions ?? pod.spec.securityContext?.seLinuxOptions ?? {};
-  for (const name of ['user', 'role', 'type', 'level'] as const) {
-    if (labels[name]) options.push(`label=${name}:${labels[name]}`);
-  }
-  return options;
+  const label = container.securityContext?.seLinuxOptions ?? pod.spec.securityContext?.seLinuxOptions;
+  return [...options, ...labelOptions(label)];
+}
+
+/** Creates Docker's security options for an SELinux label. */
+export function labelOptions(label: SecurityContext['seLinuxOptions'] = {}): string[] {
+  const parts = ['user', 'role', 'type', 'level'] as const;
+  return parts.filter((part) => label[part]).map((part) => `label=${part}:${label[part]}`);
 }
 
 /**

@@ -60,6 +60,36 @@ is_newer() {
   ! printf '%s\n' "${1%-*}" "${2%-*}" | tr - '~' | sort -C -V
 }
 
+has_selinux() { [ -e /sys/fs/selinux/enforce ]; }
+
+# Loads the SELinux module of the version in the folder, unless it is loaded. Older versions have none.
+load_selinux_module() {
+  module=$1/deploy/selinux/wherry.cil
+  has_selinux && [ -f "$module" ] || return 0
+  checksum=$(sha256sum < "$module")
+  # Before version 3.4, semodule has no checksums, and the module is loaded each time.
+  if run_semodule --list-modules --checksum 2>/dev/null | grep -q -F "${checksum%% *}"; then return 0; fi
+  echo "loading the SELinux module wherry"
+  run_semodule --install "$module" || echo "warning: the SELinux module was not loaded, so the daemons may be unable to start" >&2
+}
+
+# Removes the SELinux module, unless an installation with another prefix needs it.
+remove_selinux_module() {
+  has_selinux || return 0
+  for other in /usr/lib/wherry /usr/local/lib/wherry /opt/lib/wherry /opt/*/lib/wherry /etc/systemd/system/wherry-*.service; do
+    if [ -e "$other" ]; then return 0; fi
+  done
+  if run_semodule --list-modules | grep -q -x wherry; then run_semodule --remove wherry; fi
+}
+
+run_semodule() { PATH=$PATH:/usr/sbin:/sbin semodule "$@"; }
+
+# Gives Node the type that the SELinux module names. A new file inherits the type of its folder, whatever the policy says.
+label_node() {
+  has_selinux || return 0
+  chcon -t unconfined_execmem_exec_t "$1/bin/node" || echo "warning: Node has no SELinux label, so the daemons may be unable to start" >&2
+}
+
 [ "$(uname -s)" = Linux ] || fail "Wherry requires Linux, but this host runs $(uname -s)"
 [ "$(id -u)" = 0 ] || fail "run it as root: sudo $0"
 
@@ -68,13 +98,14 @@ if [ $uninstall = yes ]; then
   if is_used "$lib"; then fail "daemons of this host use $lib; run \"wherry reset\" (or \"wherry down\") first"; fi
   if [ "$(readlink "$prefix/bin/wherry" 2>/dev/null)" = ../lib/wherry/current/bin/wherry ]; then rm "$prefix/bin/wherry"; fi
   rm -rf "$lib"
+  remove_selinux_module
   echo "removed $lib and $prefix/bin/wherry"
   exit 0
 fi
 
 work=
-# Remove the temporary folder after a failure.
-trap 'if [ -n "$work" ]; then rm -rf "$work"; fi; rmdir "$lib" 2>/dev/null || true' EXIT
+# Remove the temporary folder after a failure, and all else if this was the first installation.
+trap 'if [ -n "$work" ]; then rm -rf "$work"; fi; if rmdir "$lib" 2>/dev/null; then remove_selinux_module; fi' EXIT
 mkdir -p "$lib"
 # The temporary folder is on the same file system as the target, so that it can be moved in one step.
 work=$(mktemp -d "$lib/.new.XXXXXX")
@@ -105,6 +136,8 @@ elif command -v pacman > /dev/null; then
 else
   install='apt-get install -o DPkg::Lock::Timeout=600' library=libstdc++6 packages='docker.io iptables iproute2 conntrack'
 fi
+load_selinux_module "$work"
+label_node "$work"
 if ! output=$("$work/bin/wherry" version --client 2>&1); then
   fail "Wherry does not run on this host (it requires glibc 2.28 and libstdc++: $install $library): $output"
 fi
@@ -112,12 +145,14 @@ fi
 name=$(cat "$work/version")-$(cat "$work/build")
 before=$(readlink "$lib/current" 2>/dev/null || true)
 if [ $keep_newer = yes ] && [ -d "$lib/current" ] && is_newer "$before" "$name"; then
+  load_selinux_module "$lib/current"
   echo "Wherry $before stays the current version, because it is newer. To go back to $name, run:"
   echo "  $0 --prefix ${prefix:-/}${tarball:+ $tarball}"
   exit 0
 fi
 if [ -d "$lib/$name" ]; then
   rm -rf "$work"
+  label_node "$lib/$name"
 else
   # A power failure must not leave an incomplete version, which a second installation would keep.
   find "$work" -exec sync {} +

@@ -80,6 +80,7 @@ describe('a bundle without access to the rest of the repository', () => {
       'cluster-dns.yaml',
       'demo',
       'local-path.yaml',
+      'selinux',
       'simulated-images.yaml',
       'systemd',
     ]);

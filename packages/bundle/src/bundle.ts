@@ -30,7 +30,7 @@ const scriptSources: Readonly<Record<string, string>> = {
 };
 
 /** Files of deploy/ that the programs read at run time. */
-const deployFiles = ['addons', 'audit-policy.json', 'demo', 'simulated-images.yaml', 'systemd'] as const;
+const deployFiles = ['addons', 'audit-policy.json', 'demo', 'selinux', 'simulated-images.yaml', 'systemd'] as const;
 /** Links in deploy/, with their targets. Git for Windows checks out a link as a file that contains the target's path. */
 const deployLinks = { 'cluster-dns.yaml': 'addons/dns.yaml', 'local-path.yaml': 'addons/storage.yaml' } as const;
 

@@ -7,12 +7,11 @@ usage() {
 usage: install.sh [--prefix DIR] [TARBALL]     install or upgrade Wherry
        install.sh [--prefix DIR] --uninstall   remove all installed versions
 
-  --prefix DIR      installation folder (default: $PREFIX, or /usr/local). Each version is installed in
-                    DIR/lib/wherry/<version>, and DIR/bin/wherry is a link to the current one.
-  --keep-newer      change nothing if the current version is newer
-  --no-next-steps   do not print missing programs and the next steps
-  --uninstall       remove all versions; fails while daemons of this host use one
-  TARBALL           wherry-<version>-linux-<arch>.tar.gz (default: the unpacked files next to this script)
+  --prefix DIR   installation folder (default: $PREFIX, or /usr/local). Each version is installed in
+                 DIR/lib/wherry/<version>, and DIR/bin/wherry is a link to the current one.
+  --keep-newer   change nothing if the current version is newer
+  --uninstall    remove all versions; fails while daemons of this host use one
+  TARBALL        wherry-<version>-linux-<arch>.tar.gz (default: the unpacked files next to this script)
 
 An upgrade does not stop running daemons. They switch to the new version with "wherry upgrade".
 END
@@ -27,13 +26,11 @@ prefix=${PREFIX:-/usr/local}
 tarball=
 uninstall=no
 keep_newer=no
-next_steps=yes
 while [ $# -gt 0 ]; do
   case $1 in
     --prefix) [ $# -gt 1 ] || fail "--prefix requires a folder"; prefix=$2; shift ;;
     --prefix=*) prefix=${1#--prefix=} ;;
     --keep-newer) keep_newer=yes ;;
-    --no-next-steps) next_steps=no ;;
     --uninstall) uninstall=yes ;;
     -h | --help) usage; exit 0 ;;
     -*) usage >&2; fail "unknown option $1" ;;
@@ -192,7 +189,7 @@ if is_newer "$running" "$name"; then
   echo "  $lib/$running/install.sh --prefix ${prefix:-/}"
 elif [ -n "$running" ]; then
   echo "the daemons of this host still run $running; run \"wherry upgrade\" to upgrade them"
-elif [ $next_steps = yes ]; then
+else
   for program in dockerd iptables-restore ip conntrack; do
     if PATH=$PATH:/usr/sbin:/sbin command -v $program > /dev/null; then continue; fi
     if [ $program = dockerd ] && command -v containerd > /dev/null; then continue; fi

@@ -48,7 +48,6 @@ export async function gatherHost(question: HostQuery): Promise<HostFacts> {
     portsTaken: findPortsInUse(ports, paths),
     memory: { totalBytes: totalmem(), swapBytes: swapBytes() },
     canSwapSecrets: await canSwapSecrets(),
-    enforcesSeLinux: readFileIfExists('/sys/fs/selinux/enforce')?.trim() === '1',
     cpus: cpus().length,
     disks: gatherDisks(paths, engine),
     evictsForDisk: question.evictsForDisk,

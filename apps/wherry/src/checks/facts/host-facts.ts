@@ -21,7 +21,6 @@ export interface HostFacts {
   memory: { totalBytes: number; swapBytes: number };
   /** Whether the host has swap space, and cannot keep a tmpfs out of it; undefined if this could not be tested. */
   canSwapSecrets?: boolean | undefined;
-  enforcesSeLinux?: boolean;
   cpus: number;
   disks: readonly DiskFacts[];
   /** Whether the kubelet evicts pods if a disk is nearly full. In clusters of `up`, it does not. */

@@ -9,6 +9,7 @@ import { checkCniPlugins } from './check-cri.ts';
 import { checkFirewall } from './check-firewall.ts';
 import { checkRanges, gatherRoutes } from './check-ranges.ts';
 import { checkResolver } from './check-resolver.ts';
+import { checkSeLinux } from './check-selinux.ts';
 import { checkWireguard } from './check-wireguard.ts';
 import { evaluateHost } from './evaluate-host.ts';
 import { checkLateLink, checkNetworkSupport } from './network-support.ts';
@@ -23,6 +24,7 @@ export async function checkMachine(
   const facts = await gatherHost(query);
   const late = await checkLateLink(query.nodeIp);
   const findings = evaluateHost(facts, query.role).map((one) => (one.check === late?.check ? late : one));
+  findings.push(...(await checkSeLinux()));
   // Only root can read the settings of the kubelet, which may name another resolver.
   if (facts.root)
     findings.push(...(await checkResolver(query.nodeIp, query.kubeletExtraArgs).catch(unreadableResolver)));

@@ -126,7 +126,6 @@ describe('evaluating the facts of a host', () => {
       false,
       /noswap/,
     ],
-    ['SELinux', { enforcesSeLinux: true }, 'SELinux', false, /persistent volumes get no labels/],
     [
       'a full disk',
       { disks: [{ path: '/d', freeBytes: 0.1 * gib, totalBytes: gib, hasImages: false }] },

@@ -6,7 +6,6 @@ import { type HostFacts, requiredPrograms } from '../facts/host-facts.ts';
 import { checkCgroups } from './check-cgroups.ts';
 import { checkClock } from './check-clock.ts';
 import { checkCri } from './check-cri.ts';
-import { checkSeLinux } from './check-selinux.ts';
 
 /** Numbers of Linux capabilities, see capabilities(7). */
 const capability = { NET_ADMIN: 12n, SYS_ADMIN: 21n, SYS_RESOURCE: 24n } as const;
@@ -42,7 +41,6 @@ export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker')
     checkMemory(facts, minMemoryBytes[role]),
     checkSwap(facts),
     ...checkSwappedSecrets(facts),
-    ...checkSeLinux(facts),
     ...checkDisks(facts),
     checkNodeName(facts),
     checkHostname(facts),

@@ -44,6 +44,7 @@ function node(
       };
       return { observations, hasImageFs: false };
     },
+    observeMemory: async () => ({ available: state.memory, capacity: 1000 }),
     pods: () => pods.filter(({ pod }) => !evicted.some(({ name }) => name === pod.metadata.name)),
     usage: async (measured) =>
       measured.map((pod) => {
@@ -151,4 +152,24 @@ test('files that cannot be measured evict no pod, and do not prevent an eviction
   state.memory = 99;
   await manager.check();
   expect(evicted).toHaveLength(1);
+});
+
+test.each([
+  { memory: 50, ticks: 10 },
+  { memory: 49, ticks: 1 },
+])('with $memory % of the hard threshold available, a pod is evicted after $ticks s', async ({ memory, ticks }) => {
+  const { manager, state, evicted } = node({ a: 1 });
+  state.memory = memory;
+  for (let tick = 1; tick < ticks; tick++) await manager.tick();
+  expect(evicted).toEqual([]);
+  await manager.tick();
+  expect(evicted).toMatchObject([{ name: 'a' }]);
+});
+
+test('no pod is evicted if the kernel has freed the memory since the measurement', async () => {
+  const observeMemory = async () => ({ available: 500, capacity: 1000 });
+  const { manager, state, evicted } = node({ bystander: 1 }, {}, { observeMemory });
+  state.memory = 0;
+  await manager.check();
+  expect([manager.conditions, evicted]).toEqual([['MemoryPressure'], []]);
 });

@@ -15,7 +15,9 @@ import { findExceededStorageLimit, hasStorageLimit } from './storage-limits.ts';
 import { isThresholdMet, type EvictionThreshold } from './thresholds.ts';
 
 /** Interval between measurements, as in upstream. */
-export const evictionPeriodMs = 10_000;
+const evictionPeriodMs = 10_000;
+/** Interval between measurements of the memory alone. A host without memory stalls, and leaders lose their Leases in 10 s. */
+export const memoryPeriodMs = 1_000;
 /** Maximum time to wait until an evicted pod has ended, before the next pod can be evicted. The value is upstream's. */
 const cleanupTimeoutMs = 30_000;
 /** Grace period of pods that are evicted because of a hard threshold or a storage limit. */
@@ -39,6 +41,7 @@ export interface EvictionManagerOptions {
   readonly log: Logger;
   readonly now: () => number;
   observe(): Promise<SignalMeasurement>;
+  observeMemory(): Promise<{ available: number; capacity: number }>;
   pods(): readonly EvictablePod[];
   /**
    * Measures the resource usage of pods.
@@ -56,6 +59,7 @@ export interface EvictionManagerOptions {
 export class EvictionManager {
   readonly #options: EvictionManagerOptions;
   #pressure = initialPressureState;
+  #ticksSinceCheck = 0;
   #ending: { readonly pods: readonly EvictablePod[]; readonly untilMs: number } | undefined;
 
   constructor(options: EvictionManagerOptions) {
@@ -64,6 +68,14 @@ export class EvictionManager {
 
   get conditions(): readonly PressureCondition[] {
     return this.#pressure.conditions;
+  }
+
+  /** Must be called every `memoryPeriodMs`. Runs `check` if it is due, or if the memory is nearly used up. */
+  async tick(): Promise<void> {
+    const isDue = ++this.#ticksSinceCheck * memoryPeriodMs >= evictionPeriodMs;
+    if (!isDue && !(await this.#needsEarlyEviction())) return;
+    this.#ticksSinceCheck = 0;
+    await this.check();
   }
 
   /**
@@ -91,6 +103,21 @@ export class EvictionManager {
     }
     const [threshold] = this.#pressure.met;
     if (threshold !== undefined) await this.#relieve(threshold, observation);
+  }
+
+  /** Only half of the hard threshold counts here, so that a short peak, as from a command on the host, evicts no pod. */
+  async #needsEarlyEviction(): Promise<boolean> {
+    const { thresholds, observeMemory, pods } = this.#options;
+    const hard = thresholds.find(({ signal, graceMs }) => signal === 'memory.available' && graceMs === 0);
+    if (hard === undefined || pods().every(({ pod }) => isCritical(pod))) return false;
+    const { available, capacity } = await observeMemory();
+    return isThresholdMet(hard, { 'memory.available': { available: available * 2, capacity } }, false);
+  }
+
+  /** The kernel may have killed the largest pod since the measurement. Then the eviction would hit another one. */
+  async #hasRegainedMemory(threshold: EvictionThreshold): Promise<boolean> {
+    if (threshold.signal !== 'memory.available') return false;
+    return !isThresholdMet(threshold, { 'memory.available': await this.#options.observeMemory() }, true);
   }
 
   #waitsForCleanup(): boolean {
@@ -137,6 +164,7 @@ export class EvictionManager {
       // Cached file sizes are not used, because a pod may have filled the disk in the last minute.
       true,
     );
+    if (await this.#hasRegainedMemory(threshold)) return;
     const [first] = rankPodsForEviction(signal, usages, hasImageFs);
     const usage = usages.find(({ pod }) => pod === first);
     const target = candidates.find(({ pod }) => pod === first);

@@ -21,23 +21,25 @@ export async function measureSignals(
   memoryForPodsBytes: number,
 ): Promise<SignalMeasurement> {
   const [memory, processes, nodeFs, imageFs] = await Promise.all([
-    readNodeMemory(),
+    measureMemory(memoryForPodsBytes),
     readProcessCount(),
     readFilesystem(rootDir),
     readFilesystem(imageFsPath),
   ]);
   return {
     observations: {
-      'memory.available': {
-        available: Math.min(memory.availableBytes, memoryForPodsBytes),
-        capacity: memory.totalBytes,
-      },
+      'memory.available': memory,
       'pid.available': { available: processes.max - processes.running, capacity: processes.max },
       ...filesystemSignals('nodefs', nodeFs),
       ...filesystemSignals('imagefs', imageFs),
     },
     hasImageFs: imageFs !== undefined && nodeFs !== undefined && imageFs.device !== nodeFs.device,
   };
+}
+
+export async function measureMemory(memoryForPodsBytes: number): Promise<{ available: number; capacity: number }> {
+  const { availableBytes, totalBytes } = await readNodeMemory();
+  return { available: Math.min(availableBytes, memoryForPodsBytes), capacity: totalBytes };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { isPodTerminal } from '@wherry/api';
-import { EvictionManager, evictionPeriodMs, type EvictablePod } from '../eviction/eviction-manager.ts';
-import { measureSignals } from '../eviction/measure-signals.ts';
+import { EvictionManager, memoryPeriodMs, type EvictablePod } from '../eviction/eviction-manager.ts';
+import { measureMemory, measureSignals } from '../eviction/measure-signals.ts';
 import { PodUsageReader } from '../eviction/read-pod-usage.ts';
 import { parseThresholds } from '../eviction/thresholds.ts';
 import { deadContainersToRemove } from '../garbage-collection/dead-containers.ts';
@@ -42,6 +42,7 @@ export function reclaimNodeResources(
     transitionPeriodMs: flags.evictionPressureTransitionPeriod,
     maxGraceSeconds: flags.evictionMaxPodGracePeriod,
     observe: () => measureSignals(flags.rootDir, parts.runtime.info.imageFsPath, parts.cgroups.availableMemoryBytes()),
+    observeMemory: () => measureMemory(parts.cgroups.availableMemoryBytes()),
     pods: () => manager.workers.filter((worker) => isActive(worker)).map((worker) => evictable(worker)),
     usage: (pods, measured, fresh) => usage.read(pods, measured, fresh),
     async freeDisk() {
@@ -65,7 +66,7 @@ export function reclaimNodeResources(
     every(groupKillPeriodMs, () => adjustCgroups(parts), 'cgroups of containers not adjusted'),
     every(imageCollectionPeriodMs, () => images.collect(), 'images not collected'),
     pulled.follow(signal, (id) => parts.images.noteLoaded(id)),
-    every(evictionPeriodMs, () => evictions.check(), 'eviction thresholds not checked'),
+    every(memoryPeriodMs, () => evictions.tick(), 'eviction thresholds not checked'),
   ]);
 }
 

@@ -27,3 +27,16 @@ test('caches of the kernel do not count as used memory of a node', () => {
   const lines = Object.entries(sizes).map(([name, size]) => `${name}: ${size} kB`);
   expect(parseMeminfo(lines.join('\n')).availableBytes).toBe(1330 * 1024);
 });
+
+test('memory that the kernel needs for itself is not available', () => {
+  // A host with 1 GiB after "wherry init". Its memory without the working set is 441376 kB.
+  const text = [
+    'MemTotal:         990568 kB',
+    'MemAvailable:     322288 kB',
+    'Buffers:            2448 kB',
+    'Cached:           351928 kB',
+    'Inactive(file):   216808 kB',
+    'AnonPages:        411624 kB',
+  ].join('\n');
+  expect(parseMeminfo(text).availableBytes).toBe(322288 * 1024);
+});

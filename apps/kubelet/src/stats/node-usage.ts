@@ -15,6 +15,9 @@ export interface NodeMemory {
 /**
  * Parses /proc/meminfo. As in upstream, the usage is anonymous memory and page cache. The kernel's own memory does not
  * count, because it can consist mostly of caches that are freed on demand.
+ *
+ * Unlike in upstream, no more is available than the kernel estimates. The kernel's own memory and its reserve of free
+ * pages exceed the default eviction threshold, so a host would thrash without ever reaching it.
  */
 export function parseMeminfo(text: string): NodeMemory {
   const bytes = (name: string): number =>
@@ -22,11 +25,12 @@ export function parseMeminfo(text: string): NodeMemory {
   const totalBytes = bytes('MemTotal');
   const usageBytes = bytes('AnonPages') + bytes('Cached') + bytes('Buffers') + bytes('SwapCached');
   const workingSetBytes = Math.max(usageBytes - bytes('Inactive\\(file\\)'), 0);
+  const estimateBytes = text.includes('MemAvailable:') ? bytes('MemAvailable') : Infinity;
   return {
     totalBytes,
     usageBytes,
     workingSetBytes,
-    availableBytes: totalBytes - workingSetBytes,
+    availableBytes: Math.min(totalBytes - workingSetBytes, estimateBytes),
     rssBytes: bytes('AnonPages'),
   };
 }

@@ -283,3 +283,33 @@ test.each([
   await elector.run(new AbortController().signal);
   expect(tenures).toHaveLength(2);
 });
+
+test('a slow renewal shortens the pause before the next one', async () => {
+  const serve = leaseServer({ broken: false });
+  const writesMs = [0, 500, 4_800];
+  let nowMs = 0;
+  await using server = await startFakeServer((request, response) => {
+    if (request.method !== 'GET') nowMs += writesMs.shift() ?? 0;
+    return serve(request, response);
+  });
+  await using client = new RestClient(server.config);
+  const pausesMs: number[] = [];
+  const stop = new AbortController();
+  await new LeaderElector({
+    client,
+    lease: { namespace: 'n', name: 'x' },
+    identity: 'a',
+    clock: {
+      ...systemClock,
+      monotonicMs: () => nowMs,
+      after(delayMs, callback) {
+        nowMs += delayMs;
+        if (pausesMs.push(delayMs) === 3) stop.abort();
+        return systemClock.after(0, callback);
+      },
+    },
+    onStartedLeading: async (leading) => void (await eventually(() => leading.aborted)),
+    onStoppedLeading: () => undefined,
+  }).run(stop.signal);
+  expect(pausesMs).toEqual([2_000, 1_500, 0]);
+});

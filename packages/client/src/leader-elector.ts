@@ -112,12 +112,14 @@ export class LeaderElector {
    */
   async #renew(signal: AbortSignal, workSignal: AbortSignal): Promise<boolean> {
     let lastMs = this.#clock.monotonicMs();
+    let startMs = lastMs;
     const stop = AbortSignal.any([signal, workSignal]);
     for (;;) {
       this.#renewedMs = lastMs;
-      await pause(this.#clock, this.#retryPeriodMs, stop);
+      // The period includes the last attempt, so that a slow write leaves the next one as much time as possible.
+      await pause(this.#clock, Math.max(startMs + this.#retryPeriodMs - this.#clock.monotonicMs(), 0), stop);
       if (stop.aborted) return false;
-      const startMs = this.#clock.monotonicMs();
+      startMs = this.#clock.monotonicMs();
       if (await this.#tryAcquireOrRenew(signal, lastMs + this.#renewDeadlineMs - startMs)) lastMs = startMs;
       else if (!signal.aborted && (!this.#tenure || this.#clock.monotonicMs() - lastMs >= this.#renewDeadlineMs))
         return true;

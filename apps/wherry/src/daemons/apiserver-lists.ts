@@ -18,10 +18,10 @@ export function findLostApiserverLists(paths: ClusterPaths, host: Host): string[
  * Gives the kubelet's apiservers to each daemon without a list. The daemon's kubeconfig has those of the day on which
  * the host joined, which may all be gone. Returns the paths of the new lists.
  */
-export function restoreApiserverLists(paths: ClusterPaths, host: Host): string[] {
+export async function restoreApiserverLists(paths: ClusterPaths, host: Host): Promise<string[]> {
   const servers = serversInKubeconfig(kubeconfigPath(paths, 'kubelet'));
   if (servers.length === 0) return [];
   const lost = findLostApiserverLists(paths, host);
-  for (const path of lost) writeServerList(path, servers);
+  for (const path of lost) await writeServerList(path, servers);
   return lost;
 }

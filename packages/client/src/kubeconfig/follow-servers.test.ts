@@ -121,7 +121,7 @@ async function startWithOutdatedKubeconfig() {
 
 test('starts with the saved list, and saves changes there', async () => {
   const { url, client, serversFile, follow } = await startWithOutdatedKubeconfig();
-  writeServerList(serversFile, [url, 'https://127.0.0.1:2']);
+  await writeServerList(serversFile, [url, 'https://127.0.0.1:2']);
   follow();
   expect(client.servers).toContain(url);
   await eventually(() => expect(readServerList(serversFile)).toEqual([gone, url]));
@@ -134,7 +134,7 @@ test.each(['', '{"version":1,"serv', 'null', '{"version":1,"servers":["x"]}'])(
     writeFileSync(serversFile, text);
     follow();
     expect(client.servers).toEqual([gone]);
-    writeServerList(serversFile, [url]);
+    await writeServerList(serversFile, [url]);
     await eventually(() => expect(client.servers).toEqual([gone, url]));
   },
 );

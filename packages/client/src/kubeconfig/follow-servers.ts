@@ -92,7 +92,8 @@ class ServerFollower {
     const { serversFile, kubeconfig } = this.#options;
     if (!this.#isConfirmed) return;
     if (serversFile) {
-      if (!isDeepStrictEqual(readServerList(serversFile), this.#servers)) writeServerList(serversFile, this.#servers);
+      if (!isDeepStrictEqual(readServerList(serversFile), this.#servers))
+        await writeServerList(serversFile, this.#servers);
     } else if (kubeconfig && !isDeepStrictEqual(this.#inKubeconfig, this.#servers)) {
       await updateKubeconfig(kubeconfig, this.#servers);
       this.#inKubeconfig = this.#servers;

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { writeFileAtomicallySync } from '@wherry/basics';
+import { writeFileAtomically } from '@wherry/basics';
 
 /** The file in which a daemon keeps the URLs of the apiservers. It has no keys, so the kubeconfig can stay read-only. */
 interface ServerList {
@@ -20,10 +20,10 @@ export function readServerList(path: string): readonly string[] | 'missing' | 'd
   return list.servers.every(isServerUrl) ? list.servers : 'damaged';
 }
 
-export function writeServerList(path: string, servers: readonly string[]): void {
+export async function writeServerList(path: string, servers: readonly string[]): Promise<void> {
   const list: ServerList = { version: 1, servers };
   mkdirSync(dirname(path), { recursive: true });
-  writeFileAtomicallySync(path, `${JSON.stringify(list, null, 2)}\n`);
+  await writeFileAtomically(path, `${JSON.stringify(list, null, 2)}\n`);
 }
 
 function isServerUrl(value: unknown): value is string {

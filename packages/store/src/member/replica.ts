@@ -27,8 +27,8 @@ export interface ReplicaLimits extends WatchLimits {
   /** The size of the cache of recent values. */
   cacheBytes: number;
   /**
-   * The maximum time that applied changes wait before they are written to disk. After a crash, changes that were not
-   * written are applied again from the log.
+   * The time that applied changes wait before they are written to disk. On a slow disk they wait longer. After a crash,
+   * changes that were not written are applied again from the log.
    */
   flushAfterMs: number;
   /** The size of the waiting changes above which they are written to disk immediately. */
@@ -57,6 +57,9 @@ export interface ReplicaConfig {
 /** The size of unflushed changes above which applying waits for the disk. */
 const maxUnflushedBytes = 64 << 20;
 const trimPerFlush = 2000;
+/** Changes wait this many times as long as the last flush took. That leaves a slow disk to the log, for which clients wait. */
+const slowFlushFactor = 20;
+const maxSlowFlushDelayMs = 10_000;
 
 /**
  * The state machine of a raft member. Committed entries are already durable in the log, so it applies them in memory,
@@ -78,6 +81,7 @@ export class Replica implements StateMachine {
   #diskWork: Promise<unknown> = Promise.resolve();
   #flushTimer: { cancel(): void } | undefined;
   #flushQueued = false;
+  #lastFlushTookMs = 0;
   /** The last log entry that is part of the state on disk. */
   #flushed: SnapshotMetadata;
   #failure: unknown;
@@ -127,7 +131,7 @@ export class Replica implements StateMachine {
     if (events.length > 0) this.watchers.publish(this.#state.revision, events);
     for (const [sequence, answers] of answered) this.#config.onAnswered(sequence, answers);
     if (this.#disk.bytes > this.#config.limits.flushBytes) this.#queueFlush();
-    else this.#flushTimer ??= this.#config.clock.after(this.#config.limits.flushAfterMs, () => this.#queueFlush());
+    else this.#flushTimer ??= this.#config.clock.after(this.#flushDelayMs(), () => this.#queueFlush());
     if (this.#disk.bytes > maxUnflushedBytes) return this.flush().then(() => undefined);
   }
 
@@ -248,6 +252,11 @@ export class Replica implements StateMachine {
     }
   }
 
+  #flushDelayMs(): number {
+    const forSlowDiskMs = Math.min(this.#lastFlushTookMs * slowFlushFactor, maxSlowFlushDelayMs);
+    return Math.max(this.#config.limits.flushAfterMs, forSlowDiskMs);
+  }
+
   #queueFlush(): void {
     if (this.#flushQueued || this.#failure !== undefined) return;
     this.#flushQueued = true;
@@ -264,12 +273,14 @@ export class Replica implements StateMachine {
     const { appliedIndex } = this.#state;
     if (appliedIndex === this.#flushed.index && !trimmed) return;
     const metadata = snapshotMetadataOf(this.#state);
+    const startMs = this.#config.clock.nowMs();
     try {
       await this.#disk.flush(this.#journal.writeSummary(this.#state));
     } catch (error) {
       this.#fail(error);
       throw error;
     }
+    this.#lastFlushTookMs = this.#config.clock.nowMs() - startMs;
     this.#flushed = metadata;
     this.#flushToTrim();
   }

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { Pod } from '@wherry/api';
-import { ConcurrencyLimit } from '@wherry/basics';
+import type { ConcurrencyLimit } from '@wherry/basics';
 import type Docker from 'dockerode';
 import type { ContainerCreateOptions } from 'dockerode';
 import type { ResourceSettings, ObservedContainer } from '../../pod/state/observed-pod.ts';
@@ -28,6 +28,7 @@ import { parseEngineFeatures, type EngineInfo } from './engine/engine-features.t
 import { followEngineEvents } from './engine/events.ts';
 import { readImageAccounts } from './image-accounts.ts';
 import { inspectContainer } from './inspected-container.ts';
+import { limitChanges } from './limit-changes.ts';
 import { ensurePauseImage } from './pause-image.ts';
 import {
   cdiDeviceNames,
@@ -60,12 +61,6 @@ export async function openDocker(
 const containerEvents = ['start', 'oom', 'die', 'destroy'];
 const listedStates = ['created', 'running', 'exited'] as const;
 const maxKnownImages = 1_000;
-/**
- * A host starts one container at a time for this much of its memory. Docker's helper processes need about 30 MiB during
- * each start, so many starts at once would cause evictions on a small host.
- */
-const memoryBytesPerStart = 256 * 2 ** 20;
-const slowStartMs = 10_000;
 
 /** Runs pods with Docker. A sandbox is a container that only keeps the pod's namespaces open. */
 class DockerRuntime implements ContainerRuntime {
@@ -74,7 +69,7 @@ class DockerRuntime implements ContainerRuntime {
   readonly #docker: Docker;
   readonly #options: RuntimeOptions;
   readonly #dialer = new PodDialer();
-  readonly #starts: ConcurrencyLimit;
+  readonly #changes: ConcurrencyLimit;
   /** /etc/passwd and /etc/group by image id. The files never change. */
   readonly #accounts = new Map<string, Promise<ImageAccounts>>();
 
@@ -82,7 +77,7 @@ class DockerRuntime implements ContainerRuntime {
     this.#clients = clients;
     this.#docker = clients.docker;
     this.#options = options;
-    this.#starts = new ConcurrencyLimit(Math.ceil(options.limits.memoryBytes / memoryBytesPerStart), slowStartMs);
+    this.#changes = limitChanges(options.limits.memoryBytes);
     this.info = info;
     signal.addEventListener('abort', () => this.#dialer.close(), { once: true });
   }
@@ -140,7 +135,7 @@ class DockerRuntime implements ContainerRuntime {
   }
 
   async startContainer(id: string): Promise<void> {
-    await this.#starts.run(() => this.#docker.getContainer(id).start());
+    await this.#changes.run(() => this.#docker.getContainer(id).start());
   }
 
   stopContainer(id: string, graceSeconds: number): Promise<void> {
@@ -150,7 +145,7 @@ class DockerRuntime implements ContainerRuntime {
   }
 
   removeContainer(id: string): Promise<void> {
-    return ignoreIfGone(this.#docker.getContainer(id).remove({ force: true, v: true }));
+    return this.#changes.run(() => ignoreIfGone(this.#docker.getContainer(id).remove({ force: true, v: true })));
   }
 
   async updateContainerResources(id: string, settings: ResourceSettings): Promise<void> {
@@ -242,13 +237,15 @@ class DockerRuntime implements ContainerRuntime {
   }
 
   async #create(settings: ContainerCreateOptions): Promise<string> {
+    const create = (): Promise<string> =>
+      this.#changes.run(async () => (await this.#docker.createContainer(settings)).id);
     try {
-      return (await this.#docker.createContainer(settings)).id;
+      return await create();
     } catch (error) {
       // 409: a container with this name exists, because a kubelet was killed before it started the container.
       if (engineStatusCode(error) !== 409) throw error;
       await this.removeContainer(settings.name ?? '');
-      return (await this.#docker.createContainer(settings)).id;
+      return await create();
     }
   }
 

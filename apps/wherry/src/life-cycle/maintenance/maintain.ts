@@ -104,7 +104,7 @@ async function renewDueCertificates(
 
 /** Restores lost lists of apiservers, the link /var/lib/kubelet and the images of Wherry. It needs no apiserver. */
 async function restoreLostParts(paths: ClusterPaths, host: Host, print: (text: string) => void): Promise<void> {
-  for (const path of restoreApiserverLists(paths, host)) print(`list of apiservers ${path} restored\n`);
+  for (const path of await restoreApiserverLists(paths, host)) print(`list of apiservers ${path} restored\n`);
   if (hasLostKubeletLink(paths)) {
     createKubeletLink(paths);
     if (hasKubeletLink(paths)) print(`link ${paths.kubeletLink} restored\n`);

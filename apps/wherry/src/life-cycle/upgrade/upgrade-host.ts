@@ -88,7 +88,7 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
     });
   await checkPendingRestarts(context);
   writeHost(paths, host);
-  restoreApiserverLists(paths, host);
+  await restoreApiserverLists(paths, host);
   await services.replaceSupervisor({ always: true });
   await startDaemons(context, daemonNames);
   await services.scheduleMaintenance();

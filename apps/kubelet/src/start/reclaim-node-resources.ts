@@ -1,4 +1,5 @@
 import { isPodTerminal } from '@wherry/api';
+import { protectDaemons, protectionPeriodMs } from '../cgroups/protect-daemons.ts';
 import { EvictionManager, memoryPeriodMs, type EvictablePod } from '../eviction/eviction-manager.ts';
 import { measureMemory, measureSignals } from '../eviction/measure-signals.ts';
 import { PodUsageReader } from '../eviction/read-pod-usage.ts';
@@ -64,6 +65,7 @@ export function reclaimNodeResources(
     parts.cgroups.collect().catch((error: unknown) => log.warn({ err: error }, 'cgroups not collected')),
     every(containerCollectionPeriodMs, () => parts.cgroups.collect(), 'cgroups not collected'),
     every(groupKillPeriodMs, () => adjustCgroups(parts), 'cgroups of containers not adjusted'),
+    every(protectionPeriodMs, () => protectDaemons(), 'memory of daemons not protected'),
     every(imageCollectionPeriodMs, () => images.collect(), 'images not collected'),
     pulled.follow(signal, (id) => parts.images.noteLoaded(id)),
     every(memoryPeriodMs, () => evictions.tick(), 'eviction thresholds not checked'),

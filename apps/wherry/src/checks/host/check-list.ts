@@ -6,6 +6,7 @@ import type { RuntimeFacts } from '../../runtimes/engine-facts.ts';
 import { gatherHost, type HostQuery } from '../facts/gather-host.ts';
 import { checkApiSegment } from './check-api-address.ts';
 import { checkCniPlugins } from './check-cri.ts';
+import { checkDiskSpeed } from './check-disk-speed.ts';
 import { checkFirewall } from './check-firewall.ts';
 import { checkRanges, gatherRoutes } from './check-ranges.ts';
 import { checkResolver } from './check-resolver.ts';
@@ -23,6 +24,7 @@ export async function checkMachine(
   const facts = await gatherHost(query);
   const late = await checkLateLink(query.nodeIp);
   const findings = evaluateHost(facts, query.role).map((one) => (one.check === late?.check ? late : one));
+  findings.push(...(await checkDiskSpeed(facts.disks)));
   // Only root can read the settings of the kubelet, which may name another resolver.
   if (facts.root)
     findings.push(...(await checkResolver(query.nodeIp, query.kubeletExtraArgs).catch(unreadableResolver)));

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProgram, writeFileAtomicallySync } from '@wherry/basics';
 import { deployFilePath } from '@wherry/bundle/program-path';
@@ -160,6 +160,9 @@ async function removeUnit(paths: ClusterPaths, host: SystemdHost, name: string):
   if (existsSync(path)) {
     await host.run('systemctl', ['disable', '--now', unitName(paths, name)]);
     rmSync(path);
+    // All clusters of this host share the slice, and its end would stop their daemons.
+    if (!readdirSync(host.unitFolder).some((file) => /^wherry-.*(?<!maintenance)\.service$/.test(file)))
+      await host.run('systemctl', ['stop', 'wherry.slice']);
     await host.run('systemctl', ['daemon-reload']);
   }
   removeServiceFile(paths, name);

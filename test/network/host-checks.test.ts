@@ -4,13 +4,16 @@ import { waitForLink } from '@wherry/basics';
 import type { Logger } from '@wherry/daemon';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { findNodeAddresses } from '../../apps/kubelet/src/node/node-addresses.ts';
+import { checkFirewall } from '../../apps/wherry/src/checks/host/check-firewall.ts';
+import { checkNodeLinks } from '../../apps/wherry/src/checks/network/check-node-link.ts';
+import type { Finding } from '../../apps/wherry/src/host/finding.ts';
 import { anyOwnAddress, hasAddress } from '../../apps/wherry/src/host/network/host-address.ts';
 import { clusterPaths } from '../../apps/wherry/src/host/paths.ts';
 import { Progress } from '../../apps/wherry/src/host/progress.ts';
 import { defaultClusterConfiguration } from '../../apps/wherry/src/config/cluster-configuration.ts';
 import { firstControlPlane } from '../../apps/wherry/src/life-cycle/create/init.ts';
 import { checkClusterNetwork } from '../../apps/wherry/src/life-cycle/steps/check-host.ts';
-import { followAddress } from '../../apps/wherry/src/life-cycle/maintenance/follow-address.ts';
+import { findNewAddress, followAddress } from '../../apps/wherry/src/life-cycle/maintenance/follow-address.ts';
 import { runCommand } from '../../apps/wherry/src/testing/run-command.ts';
 import { checkUpHost } from '../../apps/wherry/src/life-cycle/create/up.ts';
 import { eventually } from '../harness/wait.ts';
@@ -90,4 +93,53 @@ test.each([
   await checkClusterNetwork(host, [], progress);
   expect(warn.mock.calls.join().includes('overlaps')).toBe(isConflict);
   expect(await doctor()).toMatch(isConflict ? /^ranges +warn +the route to/m : /^ranges +ok/m);
+});
+
+/** Adds an interface like Tailscale's until the end of the test. */
+async function startVpn(): Promise<void> {
+  execSync('wireguard-go vpn0', { stdio: 'ignore' });
+  onTestFinished(() => void execSync('ip link delete vpn0'));
+  execSync(
+    'ip link set vpn0 mtu 1280 up && ip address add 100.64.0.1/32 dev vpn0 && ip address add fd7a::1/128 dev vpn0',
+  );
+  await eventually(() => expect(hasAddress('100.64.0.1')).toBe(true));
+}
+
+function runRemedy(finding: Finding | undefined): void {
+  execSync(/run "(.*?)"/.exec(finding!.remedy!)![1]!);
+}
+
+test('a control plane does not move to the address of a VPN', async () => {
+  await startVpn();
+  await setCarrier(false);
+  expect(await findNewAddress(paths, host)).toBeUndefined();
+});
+
+test('a VPN with the MTU 1280 suits VXLAN with IPv4, but not IPv6 or host-gw', async () => {
+  await startVpn();
+  const onVpn = { ...host, nodeIp: '100.64.0.1' };
+  expect(await checkNodeLinks(onVpn)).toEqual([]);
+  expect(await checkNodeLinks({ ...onVpn, secondaryNodeIp: 'fd7a::1' })).toMatchObject([
+    { problem: 'the MTU of vpn0 is 1280, but IPv6 in VXLAN needs 1350' },
+  ]);
+  expect(await checkNodeLinks({ ...onVpn, cluster: { ...cluster, podNetwork: { backend: 'host-gw' } } })).toMatchObject(
+    [{ problem: expect.stringContaining('is on the tunnel vpn0') }],
+  );
+});
+
+test('the remedy for a VPN that takes the local network ends the problem', async () => {
+  await startVpn();
+  execSync('ip route add default dev vpn0 table 52 && ip rule add priority 5270 lookup 52');
+  onTestFinished(() => void execSync('ip rule delete priority 5270 && ip rule delete priority 2500'));
+  runRemedy((await checkNodeLinks(host))[0]);
+  expect(await checkNodeLinks(host)).toEqual([]);
+});
+
+test('the remedy for a chain of nftables that drops forwarded packets ends the problem', async () => {
+  execSync(
+    "nft 'add table inet own; add chain inet own forward { type filter hook forward priority 0; policy drop; }'",
+  );
+  onTestFinished(() => void execSync('nft delete table inet own'));
+  runRemedy((await checkFirewall(host))[0]);
+  expect(await checkFirewall(host)).toEqual([]);
 });

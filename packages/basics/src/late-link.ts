@@ -86,7 +86,9 @@ function reasonToExpectAddress(links: readonly LinkFacts[]): string | undefined 
   const problem = empty.map(linkProblem).find((text) => text !== undefined);
   if (problem !== undefined) return problem;
   const [first] = empty;
-  if (first === undefined || empty.length < enabled.length) return undefined;
+  // The address of a VPN does not show that DHCP has answered.
+  const hasNetwork = enabled.some((link) => !empty.includes(link) && !link.flags.includes('POINTOPOINT'));
+  if (first === undefined || hasNetwork) return undefined;
   return `${first.ifname} has no address`;
 }
 

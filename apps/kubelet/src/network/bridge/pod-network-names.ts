@@ -11,7 +11,7 @@ export const podNetworkNames = {
   /** The tunnel of each family. */
   vxlanDevices: { 4: 'wherry.1', 6: 'wherry-v6.1' },
   wireguardDevice: wireguard.device,
-  /** Protocol number of the kubelet's routes (`ip route show proto 201`, `ip -6 route show proto 201`). */
+  /** Protocol number of the kubelet's routes (`ip route show proto 201`, also with `-6`) and routing rules. */
   routeProtocol: '201',
   /** Chains in iptables and ip6tables. With nftables, WHERRY-FORWARD can be in both the nft and the legacy backend. */
   iptablesChains: ['WHERRY-FORWARD', 'WHERRY-POSTROUTING', 'WHERRY-HOSTPORTS', 'WHERRY-LOCALHOST', 'WHERRY-LEAVING'],

@@ -5,6 +5,9 @@ import type { Host } from '../../config/host.ts';
 import { setupOf } from '../../config/setup.ts';
 import type { Finding } from '../../host/finding.ts';
 import { listAddresses, type NodeAddresses } from '../../host/network/node-addresses.ts';
+import { checkForwardChains } from '../network/forward-chains.ts';
+import { hostRangeOf } from '../network/host-range.ts';
+import { gatherRoutes } from './check-ranges.ts';
 import {
   acceptsAll,
   describeUfw,
@@ -17,7 +20,7 @@ import {
 
 const timeoutMs = 10_000;
 
-/** Checks the firewall for each IP family of a host. Returns no finding if neither firewalld nor ufw is active. */
+/** Checks the firewall for each IP family of a host. Without firewalld and ufw, it returns only problems. */
 export async function checkFirewall(
   host: NodeAddresses & Pick<Host, 'role' | 'cluster' | 'localControlPlanes'>,
 ): Promise<Finding[]> {
@@ -26,13 +29,14 @@ export async function checkFirewall(
     const family = familyOf(address);
     const pods = parseRanges(host.cluster.networking.podSubnet).find((range) => range.family === family);
     if (pods === undefined || parseIp(address) === undefined) continue;
-    const ranges = { podRange: formatCidr(networkOf(pods)), hostRange: segmentOf(address) };
+    const ranges = { podRange: formatCidr(networkOf(pods)), hostRange: await segmentOf(address) };
     const isAlone = !setupOf(host).hasOtherHosts;
     // In a tunnel, packets of hosts have addresses in the range of pods.
     const isRouted = !isAlone && host.cluster.podNetwork.backend === 'host-gw';
     const found = (await gatherFirewalld(address, ranges, isRouted)) ?? (await gatherUfw(ranges));
     const { backend } = host.cluster.podNetwork;
     if (found !== undefined) findings.push(evaluateFirewall({ ...found, isAlone, backend }, host.role));
+    findings.push(...(await checkForwardChains(pods, (...args) => output('nft', ...args))));
   }
   return findings;
 }
@@ -67,10 +71,15 @@ async function gatherUfw(ranges: Ranges): Promise<Firewall | undefined> {
 }
 
 /** Returns the network of the interface with this address, or the address itself if there is no such interface. */
-function segmentOf(address: string): string {
-  const all = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
-  const found = all.find((one) => one.address === address);
-  return found?.cidr ? formatCidr(networkOf(mustParseCidr(found.cidr))) : address;
+async function segmentOf(address: string): Promise<string> {
+  for (const [device, all] of Object.entries(networkInterfaces())) {
+    const cidr = all?.find((one) => one.address === address)?.cidr;
+    if (!cidr) continue;
+    const routes = await gatherRoutes([familyOf(address)]);
+    const destinations = routes.filter(({ dev }) => dev === device).map(({ dst }) => dst);
+    return hostRangeOf(mustParseCidr(cidr), destinations);
+  }
+  return address;
 }
 
 /** Returns the output of a program, or undefined if it is not installed or fails. */

@@ -100,6 +100,12 @@ export function hasAddress(address: string): boolean {
   return Object.values(networkInterfaces()).some((found) => found?.some((one) => one.address === address));
 }
 
+/** The interfaces of TUN and WireGuard have no hardware address. */
+export function isTunnelAddress(address: string): boolean {
+  const all = Object.values(networkInterfaces()).flatMap((found) => found ?? []);
+  return all.some((one) => one.address === address && one.mac === '00:00:00:00:00:00');
+}
+
 /** Returns the interface of the default route with the lowest metric in /proc/net/route. */
 function defaultRouteDevice(routes: string): string | undefined {
   const rows = routes.split('\n').map((line) => line.split('\t'));

@@ -12,7 +12,7 @@ import { requestEndpoint } from '../../daemons/endpoint.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import { writeHost } from '../../host/host.ts';
 import { requireApi, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
-import { addressesToward, ownAddresses, hasAddress } from '../../host/network/host-address.ts';
+import { addressesToward, ownAddresses, hasAddress, isTunnelAddress } from '../../host/network/host-address.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { readCaCertificate } from '../steps/start-control-plane.ts';
@@ -70,8 +70,10 @@ export async function findNewAddress(paths: ClusterPaths, host: Host): Promise<s
   const { role, cluster, nodeIp } = host;
   const usable = ownAddresses(familyOf(nodeIp)).filter(({ address }) => !isClusterAddress(cluster, address));
   if (role === 'control-plane') {
-    const [first] = usable;
-    const isUnambiguous = first?.isDefault === true || usable.length === 1;
+    // A VPN keeps its address while the network below it is down.
+    const candidates = usable.filter(({ address, isDefault }) => isDefault || !isTunnelAddress(address));
+    const [first] = candidates;
+    const isUnambiguous = first?.isDefault === true || candidates.length === 1;
     return isUnambiguous ? first?.address : undefined;
   }
   const { config } = loadKubeconfig({ path: kubeconfigPath(paths, 'kubelet') });

@@ -79,10 +79,20 @@ export async function removePodNetworkInterfaces(): Promise<string> {
   );
   await runProgram('ip', ['route', 'flush', 'proto', routeProtocol]);
   if (existsSync('/proc/net/ipv6_route')) await runProgram('ip', ['-6', 'route', 'flush', 'proto', routeProtocol]);
+  for (const family of [4, 6] as const) await removeRoutingRules(family);
   // Interfaces that are attached to the bridge are deleted before the bridge.
   ownLinks.sort((a, b) => Number(a.ifname === bridge) - Number(b.ifname === bridge));
   for (const { ifname } of ownLinks) await runProgram('ip', ['link', 'delete', ifname]);
   return `${ownLinks.length} links removed`;
+}
+
+async function removeRoutingRules(family: 4 | 6): Promise<void> {
+  try {
+    await runProgram('ip', [`-${family}`, 'rule', 'flush', 'protocol', routeProtocol]);
+  } catch (error) {
+    // A kernel can lack IPv6 or policy routing.
+    if (!(error as Error).message.includes('not supported')) throw error;
+  }
 }
 
 interface Link {

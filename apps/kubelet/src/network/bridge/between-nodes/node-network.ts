@@ -15,6 +15,7 @@ import { computeNetworkCondition, type NetworkCondition } from './network-condit
 import { planPodRoutes, tunnelAddressOf, vtepMacOf, type NetworkPlan, type NetworkProblem } from './network-plan.ts';
 import { NetworkStateWatcher, readNetworkState } from './network-state-watcher.ts';
 import { toPeer } from './peer.ts';
+import { ensureRoutingRule } from './routing-rule.ts';
 import { vxlanDeviceCommands } from './vxlan-device.ts';
 import type { WireguardTunnel } from './wireguard-tunnel.ts';
 
@@ -69,6 +70,8 @@ export class NodeNetwork {
   #condition: NetworkCondition | undefined;
   #reportedProblems: ReadonlySet<string> = new Set();
   #failures = 0;
+  /** Addresses of the node that a device has had. The address of a NAT is never among them. */
+  readonly #seenAddresses = new Set<string>();
   /** The last error message about the routes of each family, which is logged only once. */
   readonly #lastRouteErrors = new Map<4 | 6, string | undefined>();
   readonly #kernelChanges: NetworkStateWatcher;
@@ -173,8 +176,7 @@ export class NodeNetwork {
     const { backend, nodes } = this.#options;
     const links = await readLinks();
     const underlays: Underlay[] = [];
-    for (const { address } of this.#families)
-      underlays.push(findUnderlay(links, await readRoutes(familyOf(address)), address));
+    for (const own of this.#families) underlays.push(await this.#findUnderlay(own, links));
     this.#updateMtu(underlays);
     if (backend === 'vxlan')
       for (const [index, own] of this.#families.entries()) await this.#ensureDevice(own, underlays[index], links);
@@ -188,6 +190,19 @@ export class NodeNetwork {
     if (backend === 'wireguard') needed.push(podNetworkNames.wireguardDevice);
     for (const { ifname } of links.filter(isTunnel))
       if (!needed.includes(ifname)) await runIpBatch([`link del ${ifname}`]);
+    for (const { clusterCidr } of this.#families) await ensureRoutingRule(clusterCidr, this.#options.log);
+  }
+
+  /**
+   * If the node's address disappears, as with a restart of a VPN, the default route must not replace its device. VXLAN
+   * would send the packets of pods there without encryption, and new pods would get the wrong MTU.
+   */
+  async #findUnderlay({ address }: FamilyNetwork, links: readonly ObservedLink[]): Promise<Underlay> {
+    const underlay = findUnderlay(links, await readRoutes(familyOf(address)), address);
+    if (underlay?.local === address) this.#seenAddresses.add(address);
+    else if (this.#options.backend === 'vxlan' && this.#seenAddresses.has(address))
+      throw new Error(`the address ${address} of this node is gone: start its interface or VPN, or run wherry move`);
+    return underlay;
   }
 
   async #connect(nodes: readonly Node[], links: readonly ObservedLink[]): Promise<void> {

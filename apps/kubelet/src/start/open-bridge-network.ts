@@ -5,6 +5,7 @@ import { nodeReference } from '../events.ts';
 import { followNodes } from '../network/bridge/between-nodes/follow-nodes.ts';
 import { BridgeNetwork, type BridgeOptions } from '../network/bridge/bridge.ts';
 import { ChainedPlugins } from '../network/bridge/chained-plugins.ts';
+import { excludeFromNetworkManager } from '../network/bridge/network-manager.ts';
 import { readRecordedRange, recordRange, type RecordedRange } from '../network/bridge/recorded-range.ts';
 import { matchPodRanges } from '../network/bridge/pod-range.ts';
 import type { RuleWriter } from '../network/bridge/rules/pod-rules.ts';
@@ -45,7 +46,9 @@ export class BridgeOpener implements NetworkOpener {
     const { rules, clusterCidrs } = input.settings;
     const dir = `${input.options.rootDir}/network`;
     const chain = input.local.runtime.cni ? undefined : await ChainedPlugins.open(pluginOptions(input));
-    return new BridgeOpener(input, dir, await openRuleWriter(rules, clusterCidrs.map(familyOf), dir), chain);
+    const writer = await openRuleWriter(rules, clusterCidrs.map(familyOf), dir);
+    await excludeFromNetworkManager(input.log);
+    return new BridgeOpener(input, dir, writer, chain);
   }
 
   async run(signal: AbortSignal): Promise<void> {

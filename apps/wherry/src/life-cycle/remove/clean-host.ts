@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProgram, poll, removeRecordedCgroups } from '@wherry/basics';
 import { programPath } from '@wherry/bundle/program-path';
@@ -17,6 +17,8 @@ const releaseMs = 3_000;
 const bridge = 'wherry0';
 /** Names of the tunnels to the pods of other nodes. wireguard-go ends when its interface is deleted. */
 const tunnels = ['wherry.1', 'wherry-v6.1', 'wherry-wg'];
+/** The kubelet writes this file. It applies only to the interfaces above, so its removal needs no reload. */
+const networkManagerSettings = '/run/NetworkManager/conf.d/wherry.conf';
 const pluginTimeoutMs = 30_000;
 
 export async function removeContainers(runtime: HostRuntime, paths: ClusterPaths): Promise<string> {
@@ -83,6 +85,7 @@ export async function removePodNetworkInterfaces(): Promise<string> {
   // Interfaces that are attached to the bridge are deleted before the bridge.
   ownLinks.sort((a, b) => Number(a.ifname === bridge) - Number(b.ifname === bridge));
   for (const { ifname } of ownLinks) await runProgram('ip', ['link', 'delete', ifname]);
+  rmSync(networkManagerSettings, { force: true });
   return `${ownLinks.length} links removed`;
 }
 

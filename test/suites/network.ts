@@ -13,7 +13,7 @@ export const networkSuites: readonly Suite[] = [
       'packages/{nftables,node-iptables}',
       'apps/wherry/src/checks',
     ],
-    programs: ['firewalls'],
+    programs: ['firewalls', 'wireguard-go'],
   },
   {
     name: 'packets',

@@ -4,6 +4,8 @@ import { asWarning, type Finding } from '../../host/finding.ts';
 import type { NodeAddresses } from '../../host/network/node-addresses.ts';
 import type { RuntimeFacts } from '../../runtimes/engine-facts.ts';
 import { gatherHost, type HostQuery } from '../facts/gather-host.ts';
+import { checkNodeLinks } from '../network/check-node-link.ts';
+import { checkDockerForwarding } from '../network/docker-forwarding.ts';
 import { checkApiSegment } from './check-api-address.ts';
 import { checkCniPlugins } from './check-cri.ts';
 import { checkFirewall } from './check-firewall.ts';
@@ -42,6 +44,8 @@ export async function checkMachineForCluster(
     ...checkCniPlugins(engine, cluster.podNetwork.backend),
     // A VPN comes and goes, and released versions set up hosts with such routes.
     ...checkRanges(cluster, await gatherRoutes(familiesOf(cluster.networking))).map(asWarning),
+    ...(await checkNodeLinks(host)),
+    ...(await checkDockerForwarding()),
     ...(await checkFirewall(host)),
   ];
 }

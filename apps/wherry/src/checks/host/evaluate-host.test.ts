@@ -183,13 +183,6 @@ describe('evaluating the facts of a host', () => {
       true,
       /not an address of this host/,
     ],
-    [
-      'a small MTU',
-      { links: [{ name: 'eth0', mtu: 1300, addresses: ['192.0.2.1'] }] },
-      'address',
-      false,
-      /pods have an MTU of 1250/,
-    ],
     ['a clock at its beginning', { now: new Date(0) }, 'clock', true, /1970/],
     [
       'Docker without live-restore',

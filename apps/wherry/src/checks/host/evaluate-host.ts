@@ -1,4 +1,4 @@
-import { familyOf, shellWord } from '@wherry/basics';
+import { shellWord } from '@wherry/basics';
 import { finding, onlyRootMessage, type Finding } from '../../host/finding.ts';
 import { installHint } from '../../host/packages.ts';
 import { liveRestoreRemedy } from '../../runtimes/docker-configuration.ts';
@@ -19,10 +19,6 @@ const disableSwap = 'disable swap with "swapoff -a", and remove it from /etc/fst
 /** Shares of free disk space below which the kubelet evicts pods: nodefs.available and imagefs.available. */
 const minFreeShare = { data: 0.1, images: 0.15 } as const;
 const minMemoryBytes = { 'control-plane': 0.9 * gib, worker: 0.45 * gib };
-/** Minimum MTU of IPv6. Packets of this size must fit into a VXLAN packet. */
-const minMtu = 1280;
-/** Size of the headers of a VXLAN packet, by the family of the node's address. */
-const vxlanBytesByFamily = { 4: 50, 6: 70 };
 
 /** Checks the facts about a host that matter in every cluster. The findings have the order in which they are shown. */
 export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker'): Finding[] {
@@ -258,13 +254,7 @@ function checkAddress({ node: { ip }, links }: HostFacts): Finding {
       remedy: 'if the host has a new address, run "wherry move"; for init and join, give its address with --node-ip',
     });
   }
-  const { name, mtu = Number.NaN } = link;
-  const vxlanBytes = vxlanBytesByFamily[familyOf(ip)];
-  return finding('address', !(mtu < minMtu + vxlanBytes), {
-    found: `${ip} on ${name}, MTU ${Number.isNaN(mtu) ? 'unknown' : mtu}`,
-    problem: `the MTU of ${name} is ${mtu}: with vxlan, pods have an MTU of ${mtu - vxlanBytes}, and ${minMtu} is the minimum`,
-    remedy: `increase the MTU (ip link set dev ${shellWord(name)} mtu 1500), or use the pod network backend host-gw`,
-  });
+  return finding('address', true, { found: `${ip} on ${link.name}, MTU ${link.mtu ?? 'unknown'}` });
 }
 
 function versionNumbers(version: string): number[] {

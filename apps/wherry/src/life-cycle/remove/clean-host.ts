@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProgram, poll, removeRecordedCgroups } from '@wherry/basics';
 import { programPath } from '@wherry/bundle/program-path';
@@ -17,6 +17,8 @@ const releaseMs = 3_000;
 const bridge = 'wherry0';
 /** Names of the tunnels to the pods of other nodes. wireguard-go ends when its interface is deleted. */
 const tunnels = ['wherry.1', 'wherry-v6.1', 'wherry-wg'];
+/** The kubelet writes this file. It applies only to the interfaces above, so its removal needs no reload. */
+const networkManagerSettings = '/run/NetworkManager/conf.d/wherry.conf';
 const pluginTimeoutMs = 30_000;
 
 export async function removeContainers(runtime: HostRuntime, paths: ClusterPaths): Promise<string> {
@@ -79,10 +81,21 @@ export async function removePodNetworkInterfaces(): Promise<string> {
   );
   await runProgram('ip', ['route', 'flush', 'proto', routeProtocol]);
   if (existsSync('/proc/net/ipv6_route')) await runProgram('ip', ['-6', 'route', 'flush', 'proto', routeProtocol]);
+  for (const family of [4, 6] as const) await removeRoutingRules(family);
   // Interfaces that are attached to the bridge are deleted before the bridge.
   ownLinks.sort((a, b) => Number(a.ifname === bridge) - Number(b.ifname === bridge));
   for (const { ifname } of ownLinks) await runProgram('ip', ['link', 'delete', ifname]);
+  rmSync(networkManagerSettings, { force: true });
   return `${ownLinks.length} links removed`;
+}
+
+async function removeRoutingRules(family: 4 | 6): Promise<void> {
+  try {
+    await runProgram('ip', [`-${family}`, 'rule', 'flush', 'protocol', routeProtocol]);
+  } catch (error) {
+    // A kernel can lack IPv6 or policy routing.
+    if (!(error as Error).message.includes('not supported')) throw error;
+  }
 }
 
 interface Link {

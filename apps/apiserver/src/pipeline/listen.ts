@@ -8,6 +8,7 @@ import { fastify, type FastifyInstance } from 'fastify';
 import type { Response } from '../request/context.ts';
 import { errorAnswer } from '../request/error-status.ts';
 import type { App } from './app.ts';
+import { closeWhenCertificateBecomesValid } from './early-certificate.ts';
 import { headersTimeoutMs, http2Options, maxHeaderBytes, openSession } from './http2.ts';
 import type { RequestState } from './request-state.ts';
 import { sendAnswer } from './respond.ts';
@@ -84,6 +85,7 @@ export async function listen(
     socket.setNoDelay(true);
     socket.once('close', () => sockets.delete(socket));
     readInSteps(socket);
+    closeWhenCertificateBecomesValid(socket);
   });
   await app.listen(address);
   const closeAll = (): void => sockets.forEach((socket) => socket.destroy());

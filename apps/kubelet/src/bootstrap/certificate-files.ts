@@ -43,8 +43,9 @@ export class CertificateFiles {
     const text = `${pair.cert.trimEnd()}\n${pair.key.trimEnd()}\n`;
     await writeFile(join(this.#dir, file), text, { mode: 0o600, flag: 'wx', flush: true });
     await this.#linkTo(file);
-    for (const old of (await this.#newestFirst()).slice(keptCertificates))
-      await rm(join(this.#dir, old), { force: true });
+    // If the clock is behind, the new file has the oldest name.
+    const others = (await this.#newestFirst()).filter((name) => name !== file);
+    for (const old of others.slice(keptCertificates - 1)) await rm(join(this.#dir, old), { force: true });
     return held;
   }
 

@@ -61,6 +61,14 @@ test('certificates have upstream’s file names and a link to the newest one, an
   expect(await readFile(files.path, 'utf8')).toMatch(/^-----BEGIN CERTIFICATE-----[^]+-----BEGIN EC PRIVATE KEY-----/);
 });
 
+test('a new certificate is kept although the clock is behind the names of the older files', async () => {
+  const files = new CertificateFiles(join(folder, 'past'), 'kubelet-server');
+  for (let i = 0; i < 3; i++) await files.store(await pairOf('old'), new Date());
+  await files.store(await pairOf('new'), new Date(0));
+  expect(await files.current()).toMatchObject({ commonName: 'new' });
+  expect(await readdir(join(folder, 'past'))).toHaveLength(4);
+});
+
 test('a damaged certificate file is ignored', async () => {
   const dir = join(folder, 'damaged');
   const files = new CertificateFiles(dir, 'kubelet-server');

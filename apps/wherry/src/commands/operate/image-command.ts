@@ -1,5 +1,6 @@
 import type { Node } from '@wherry/api';
 import {
+  CliError,
   type CommandSpec,
   defineCommand,
   list,
@@ -11,7 +12,7 @@ import {
   tableLayout,
 } from '@wherry/command-line';
 import { findEngineImages, openImageArchive } from '../../runtimes/images/image-source.ts';
-import type { NodeImages } from '../../runtimes/images/image.ts';
+import { architectureProblem, type NodeImages } from '../../runtimes/images/image.ts';
 import { loadImagesOnNode, readNodeImages, selectNodes } from '../../runtimes/images/load-images.ts';
 
 const clearLine = '\r\x1b[2K';
@@ -20,6 +21,9 @@ const clearLine = '\r\x1b[2K';
  * Number of nodes that receive images at the same time. More would not be faster: they share this host's connection.
  */
 const maxNodesAtOnce = 4;
+
+const architectureRemedy =
+  'build it for the node with "docker build --platform", or name the node in --nodes if it has an emulator';
 
 const nodeFlags = {
   nodes: list('Names of the nodes, separated by commas. Default: all nodes'),
@@ -34,6 +38,8 @@ const load = defineCommand({
 
 The images go through the apiserver, so a registry is not necessary. Layers that a node has are not sent. Pods can use the
 images unless their imagePullPolicy is Always, which is the default for the tag "latest".
+
+A node receives an image of another architecture only if --nodes names the node.
 
 If a node fails, the others continue, and the exit code is 1. DOCKER_HOST selects another Docker engine. You need
 permission to list nodes, and to get and create nodes/proxy.`,
@@ -60,6 +66,12 @@ ssh build-host docker save shop/web:1.2 | wherry image load -f -`,
     const status = new ImageLoadProgress(io);
     const loadAndReport = async (node: Node): Promise<void> => {
       const { name } = node.metadata;
+      const problem = architectureProblem(source.images, node.status?.nodeInfo?.architecture);
+      if (problem !== undefined) {
+        // The image would replace a working one of the same name.
+        if (!flags.nodes.includes(name)) throw new CliError(`${problem}; ${architectureRemedy}`);
+        status.finish(name, `warning: ${problem}`, 'stderr');
+      }
       status.set(name, 0);
       const loaded = await loadImagesOnNode(session, io, node, source, (part) => status.set(name, part));
       const sent = loaded && `${formatBytes(loaded.sentBytes)} in ${loaded.sentLayers} of ${loaded.layers} layers`;

@@ -181,11 +181,18 @@ async function readImages(file: FileHandle, members: ReadonlyMap<string, Member>
   const images: ArchivedImage[] = [];
   for (const { Config, RepoTags, Layers } of parseManifest(await read('manifest.json'))) {
     const config = await read(Config);
-    const layers = parseLayers(config);
+    const { layers, architecture } = parseConfig(config);
     if (layers.length !== Layers.length)
       throw new CliError(`this is not an image archive: ${Config} and manifest.json have different numbers of layers`);
     const id = `sha256:${createHash('sha256').update(config).digest('hex')}`;
-    images.push({ id, names: (RepoTags ?? []).map(familiarName), layers, config, files: Layers.map(find) });
+    images.push({
+      id,
+      names: (RepoTags ?? []).map(familiarName),
+      layers,
+      architecture,
+      config,
+      files: Layers.map(find),
+    });
   }
   return images;
 }
@@ -198,9 +205,11 @@ function parseManifest(text: Buffer): readonly ManifestEntry[] {
   throw new CliError('this is not an image archive: its manifest.json has no list of images');
 }
 
-function parseLayers(config: Buffer): readonly string[] {
-  const layers = (parseJson(config) as { rootfs?: { diff_ids?: unknown } } | undefined)?.rootfs?.diff_ids;
-  if (isListOfStrings(layers)) return layers;
+function parseConfig(config: Buffer): Pick<Image, 'layers' | 'architecture'> {
+  const parsed = parseJson(config) as { rootfs?: { diff_ids?: unknown }; architecture?: unknown } | undefined;
+  const layers = parsed?.rootfs?.diff_ids;
+  const architecture = typeof parsed?.architecture === 'string' ? parsed.architecture : undefined;
+  if (isListOfStrings(layers)) return { layers, architecture };
   throw new CliError('this is not an image archive: the configuration of an image has no list of layers');
 }
 

@@ -45,7 +45,7 @@ export async function findEngineImages(names: readonly string[], io: Io): Promis
 }
 
 async function inspect(docker: Docker, name: string): Promise<Image> {
-  const { Id, RepoTags, RootFS } = await docker
+  const { Id, RepoTags, RootFS, Architecture } = await docker
     .getImage(name)
     .inspect()
     .catch((error: Error & { statusCode?: number }) => {
@@ -58,7 +58,7 @@ async function inspect(docker: Docker, name: string): Promise<Image> {
   // If `name` is an ID, a digest, or contains the registry of Docker Hub, no tag equals it. Then all tags are used.
   if (tags.length === 0)
     throw new CliError(`the image ${name} has no name that a pod could use; give it one with "docker tag"`);
-  return { id: Id, names: named.length > 0 ? named : tags, layers: RootFS.Layers ?? [] };
+  return { id: Id, names: named.length > 0 ? named : tags, layers: RootFS.Layers ?? [], architecture: Architecture };
 }
 
 async function save(docker: Docker, images: readonly Image[], io: Io): Promise<ImageArchive> {

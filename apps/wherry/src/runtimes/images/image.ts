@@ -4,6 +4,8 @@ export interface Image {
   readonly names: readonly string[];
   /** Digests of the uncompressed layers, the lowest first. */
   readonly layers: readonly string[];
+  /** Architecture of the image's programs, such as arm64. Nodes do not report it. */
+  readonly architecture?: string | undefined;
 }
 
 /** A kubelet's answer to GET /images. */
@@ -12,6 +14,9 @@ export interface NodeImages {
   readonly reusesLayers: boolean;
   readonly images: readonly (Image & { readonly sizeBytes: number })[];
 }
+
+/** Most 64-bit hosts also run these programs. */
+const architecturesOf32Bits: Readonly<Record<string, string>> = { amd64: '386', arm64: 'arm' };
 
 /**
  * Returns the layers that a node needs for the images. An engine knows a layer only together with those below it, so a
@@ -31,6 +36,18 @@ export function missingLayers(images: readonly Image[], node: NodeImages): Reado
 function commonStart(a: readonly string[], b: readonly string[]): number {
   const end = a.findIndex((digest, index) => digest !== b[index]);
   return end < 0 ? a.length : end;
+}
+
+/** Describes the first image that was built for another kind of processor than a node has, if there is one. */
+export function architectureProblem(
+  images: readonly Image[],
+  nodeArchitecture: string | undefined,
+): string | undefined {
+  if (!nodeArchitecture) return undefined;
+  const runnable = [nodeArchitecture, architecturesOf32Bits[nodeArchitecture]];
+  const foreign = images.find(({ architecture }) => architecture && !runnable.includes(architecture));
+  if (foreign === undefined) return undefined;
+  return `${foreign.names[0] ?? foreign.id} is an image for ${foreign.architecture}, but the node is ${nodeArchitecture}`;
 }
 
 /** Whether the node has the images under all their names. */

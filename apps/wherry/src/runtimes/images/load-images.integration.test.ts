@@ -10,7 +10,7 @@ import { pack } from 'tar-stream';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ImageArchive } from './image-archive.ts';
 import type { ImageSource } from './image-source.ts';
-import type { NodeImages } from './image.ts';
+import { architectureProblem, type NodeImages } from './image.ts';
 import { loadImagesOnNode } from './load-images.ts';
 
 const io = { signal: new AbortController().signal } as Io;
@@ -21,7 +21,10 @@ beforeAll(async () => {
   const digest = (text: string): string => `sha256:${createHash('sha256').update(text).digest('hex')}`;
   const saved = pack();
   for (const name of ['base', 'web']) saved.entry({ name }, name);
-  saved.entry({ name: 'config' }, JSON.stringify({ rootfs: { diff_ids: ['base', 'web'].map(digest) } }));
+  saved.entry(
+    { name: 'config' },
+    JSON.stringify({ architecture: 'amd64', rootfs: { diff_ids: ['base', 'web'].map(digest) } }),
+  );
   const manifest = [{ Config: 'config', RepoTags: ['web:1'], Layers: ['base', 'web'] }];
   saved.entry({ name: 'manifest.json' }, JSON.stringify(manifest));
   saved.finalize();
@@ -93,6 +96,16 @@ test('a node receives the layers that it lacks, and nothing the next time', asyn
   expect(await load(node)).toEqual({ sentBytes: 3, sentLayers: 1, layers: 2 });
   expect(await load(node)).toBe(undefined);
   expect(node.received).toEqual([['web']]);
+});
+
+test('an archive for another architecture is recognized', () => {
+  expect(architectureProblem(archive.images, 'arm64')).toBe('web:1 is an image for amd64, but the node is arm64');
+  expect(architectureProblem(archive.images, 'amd64')).toBeUndefined();
+  expect(architectureProblem(archive.images, undefined)).toBeUndefined();
+});
+
+test.each(['arm', '', undefined])('an image with the architecture %j suits an arm64 node', (architecture) => {
+  expect(architectureProblem([{ id: 'x', names: [], layers: [], architecture }], 'arm64')).toBeUndefined();
 });
 
 test('a node whose engine misses a layer after all receives the whole image', async () => {

@@ -7,6 +7,6 @@ export function checkCgroups({ cgroup }: HostFacts): Finding {
     found: `v${cgroup.version}`,
     fatal: missing.includes('memory') || missing.includes('cpu'),
     problem: `missing cgroup v${cgroup.version} controllers: ${missing.join(', ')}; resource limits of pods cannot be enforced`,
-    remedy: 'enable them on the kernel command line (cgroup_enable=memory) and reboot',
+    remedy: 'remove cgroup_disable from the kernel command line, or add cgroup_enable=memory to it, and reboot',
   });
 }

@@ -1,5 +1,7 @@
+import { ProgramError, runProgram } from '@wherry/basics';
 import type { ClockDifference, UnknownClock } from '../../host/clock.ts';
 import { type Finding, finding } from '../../host/finding.ts';
+import { isOnPath } from '../../host/packages.ts';
 
 const maxClockDifferenceMs = 2_000;
 /** Clock difference above which certificates and leases are unreliable. */
@@ -13,6 +15,21 @@ export function checkClock(now: Date): Finding {
     problem: `the clock of this host is wrong (${now.toISOString()}): certificates created now would not be valid`,
     remedy: 'synchronize the clock with "timedatectl set-ntp true"',
   });
+}
+
+/**
+ * Warns if the host still waits for its time server. The date does not show this: without a real-time clock, systemd
+ * starts with a plausible one.
+ */
+export async function checkTimeSync(show = showTimeSettings): Promise<Finding[]> {
+  const settings = (await show()).split('\n');
+  if (!settings.includes('NTP=yes') || !settings.includes('NTPSynchronized=no')) return [];
+  return [
+    finding('time server', false, {
+      problem: 'the clock is not synchronized with a time server yet, so it may be wrong and jump later',
+      remedy: 'wait until "timedatectl" shows a synchronized clock, or configure a time server that this host reaches',
+    }),
+  ];
 }
 
 export function evaluateClocks(clocks: readonly (ClockDifference | UnknownClock)[]): Finding[] {
@@ -32,4 +49,15 @@ export function evaluateClocks(clocks: readonly (ClockDifference | UnknownClock)
       remedy: 'run "timedatectl set-ntp true" on both hosts',
     });
   });
+}
+
+async function showTimeSettings(): Promise<string> {
+  if (!isOnPath('timedatectl')) return '';
+  try {
+    return await runProgram('timedatectl', ['show'], { timeoutMs: 3_000 });
+  } catch (error) {
+    // The program needs a running systemd and D-Bus, which Wherry does not require.
+    if (error instanceof ProgramError) return '';
+    throw error;
+  }
 }

@@ -77,7 +77,7 @@ mkdir -p "$lib"
 work=$(mktemp -d "$lib/.new.XXXXXX")
 if [ -n "$tarball" ]; then
   [ -f "$tarball" ] || fail "there is no file $tarball"
-  tar -xzf "$tarball" -C "$work" --strip-components=1 || fail "$tarball cannot be unpacked"
+  tar -xzf "$tarball" -C "$work" --strip-components=1 --warning=no-timestamp || fail "$tarball cannot be unpacked"
 else
   here=$(dirname -- "$(readlink -f -- "$0")")
   [ -f "$here/lib/wherry.mjs" ] || fail "there are no files to install next to this script; specify a tarball"

@@ -5,6 +5,7 @@ import type { NodeAddresses } from '../../host/network/node-addresses.ts';
 import type { RuntimeFacts } from '../../runtimes/engine-facts.ts';
 import { gatherHost, type HostQuery } from '../facts/gather-host.ts';
 import { checkApiSegment } from './check-api-address.ts';
+import { checkTimeSync } from './check-clock.ts';
 import { checkCniPlugins } from './check-cri.ts';
 import { checkFirewall } from './check-firewall.ts';
 import { checkRanges, gatherRoutes } from './check-ranges.ts';
@@ -12,6 +13,7 @@ import { checkResolver } from './check-resolver.ts';
 import { checkWireguard } from './check-wireguard.ts';
 import { evaluateHost } from './evaluate-host.ts';
 import { checkLateLink, checkNetworkSupport } from './network-support.ts';
+import { withRaspberryPiRemedies } from './raspberry-pi.ts';
 
 // The checks of `doctor`, `up`, `init`, `join` and `restore`. They are in two parts, because `join` learns the
 // configuration of the cluster late.
@@ -23,10 +25,11 @@ export async function checkMachine(
   const facts = await gatherHost(query);
   const late = await checkLateLink(query.nodeIp);
   const findings = evaluateHost(facts, query.role).map((one) => (one.check === late?.check ? late : one));
+  findings.push(...(await checkTimeSync()));
   // Only root can read the settings of the kubelet, which may name another resolver.
   if (facts.root)
     findings.push(...(await checkResolver(query.nodeIp, query.kubeletExtraArgs).catch(unreadableResolver)));
-  return { findings, engine: facts.engine };
+  return { findings: withRaspberryPiRemedies(findings), engine: facts.engine };
 }
 
 /** Runs the checks that depend on the ranges, the proxy mode and the pod network of the cluster. */
@@ -36,7 +39,7 @@ export async function checkMachineForCluster(
 ): Promise<Finding[]> {
   const { cluster } = host;
   return [
-    ...(await checkNetworkSupport(cluster)),
+    ...withRaspberryPiRemedies(await checkNetworkSupport(cluster)),
     ...(cluster.podNetwork.backend === 'wireguard' ? await checkWireguard() : []),
     ...(host.role === 'control-plane' ? await checkApiSegment(cluster) : []),
     ...checkCniPlugins(engine, cluster.podNetwork.backend),

@@ -47,7 +47,7 @@ export async function installTarball(host: SshTarget & { installed: string; tarb
     'rm -rf $work',
     'trap "rm -rf $work" EXIT',
     'mkdir -p $work',
-    'tar -xzf - -C $work --strip-components=1 --no-same-owner',
+    'tar -xzf - -C $work --strip-components=1 --no-same-owner --warning=no-timestamp',
     'sh $work/install.sh --prefix $prefix',
   ];
   await runOnHost(host, commands, { input: host.tarball.content });

@@ -7,6 +7,7 @@ import { gatherHost, type HostQuery } from '../facts/gather-host.ts';
 import { checkNodeLinks } from '../network/check-node-link.ts';
 import { checkDockerForwarding } from '../network/docker-forwarding.ts';
 import { checkApiSegment } from './check-api-address.ts';
+import { checkTimeSync } from './check-clock.ts';
 import { checkCniPlugins } from './check-cri.ts';
 import { checkDiskSpeed } from './check-disk-speed.ts';
 import { checkFirewall } from './check-firewall.ts';
@@ -16,6 +17,7 @@ import { checkSeLinux } from './check-selinux.ts';
 import { checkWireguard } from './check-wireguard.ts';
 import { evaluateHost } from './evaluate-host.ts';
 import { checkLateLink, checkNetworkSupport } from './network-support.ts';
+import { withRaspberryPiRemedies } from './raspberry-pi.ts';
 
 // The checks of `doctor`, `up`, `init`, `join` and `restore`. They are in two parts, because `join` learns the
 // configuration of the cluster late.
@@ -29,10 +31,11 @@ export async function checkMachine(
   const findings = evaluateHost(facts, query.role).map((one) => (one.check === late?.check ? late : one));
   findings.push(...(await checkSeLinux()));
   findings.push(...(await checkDiskSpeed(facts.disks)));
+  findings.push(...(await checkTimeSync()));
   // Only root can read the settings of the kubelet, which may name another resolver.
   if (facts.root)
     findings.push(...(await checkResolver(query.nodeIp, query.kubeletExtraArgs).catch(unreadableResolver)));
-  return { findings, engine: facts.engine };
+  return { findings: withRaspberryPiRemedies(findings), engine: facts.engine };
 }
 
 /** Runs the checks that depend on the ranges, the proxy mode and the pod network of the cluster. */
@@ -42,7 +45,7 @@ export async function checkMachineForCluster(
 ): Promise<Finding[]> {
   const { cluster } = host;
   return [
-    ...(await checkNetworkSupport(cluster)),
+    ...withRaspberryPiRemedies(await checkNetworkSupport(cluster)),
     ...(cluster.podNetwork.backend === 'wireguard' ? await checkWireguard() : []),
     ...(host.role === 'control-plane' ? await checkApiSegment(cluster) : []),
     ...checkCniPlugins(engine, cluster.podNetwork.backend),

@@ -1,6 +1,5 @@
 import type { Node } from '@wherry/api';
 import {
-  CliError,
   type CommandSpec,
   defineCommand,
   list,
@@ -22,8 +21,7 @@ const clearLine = '\r\x1b[2K';
  */
 const maxNodesAtOnce = 4;
 
-const architectureRemedy =
-  'build it for the node with "docker build --platform", or name the node in --nodes if it has an emulator';
+const architectureRemedy = 'unless the node has an emulator, build the image for it with "docker build --platform"';
 
 const nodeFlags = {
   nodes: list('Names of the nodes, separated by commas. Default: all nodes'),
@@ -39,7 +37,7 @@ const load = defineCommand({
 The images go through the apiserver, so a registry is not necessary. Layers that a node has are not sent. Pods can use the
 images unless their imagePullPolicy is Always, which is the default for the tag "latest".
 
-A node receives an image of another architecture only if --nodes names the node.
+An image for another architecture than that of a node gives a warning.
 
 If a node fails, the others continue, and the exit code is 1. DOCKER_HOST selects another Docker engine. You need
 permission to list nodes, and to get and create nodes/proxy.`,
@@ -67,11 +65,7 @@ ssh build-host docker save shop/web:1.2 | wherry image load -f -`,
     const loadAndReport = async (node: Node): Promise<void> => {
       const { name } = node.metadata;
       const problem = architectureProblem(source.images, node.status?.nodeInfo?.architecture);
-      if (problem !== undefined) {
-        // The image would replace a working one of the same name.
-        if (!flags.nodes.includes(name)) throw new CliError(`${problem}; ${architectureRemedy}`);
-        status.finish(name, `warning: ${problem}`, 'stderr');
-      }
+      if (problem !== undefined) status.finish(name, `warning: ${problem}; ${architectureRemedy}`, 'stderr');
       status.set(name, 0);
       const loaded = await loadImagesOnNode(session, io, node, source, (part) => status.set(name, part));
       const sent = loaded && `${formatBytes(loaded.sentBytes)} in ${loaded.sentLayers} of ${loaded.layers} layers`;

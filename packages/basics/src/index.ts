@@ -12,6 +12,7 @@ export * from './ip.ts';
 export { readAddressState, virtualInterfaces, waitForLink } from './late-link.ts';
 export { LruCache } from './lru-cache.ts';
 export * from './mount-table.ts';
+export * from './netlink-error.ts';
 export * from './pem-file.ts';
 export * from './poll.ts';
 export { checkOnlyRootCanWrite, WritableByOthersError } from './root-only.ts';

@@ -10,6 +10,7 @@ test.each([
   ['mnl.c:60: Unable to initialize Netlink socket: Protocol not supported', 'unsupported', 'modprobe nf_tables'],
   ['netlink: Error: cache initialization failed: Invalid argument', 'unsupported', 'modprobe nf_tables'],
   ['netlink: Error: cache initialization failed: Operation not permitted', 'denied', 'as root'],
+  ['netlink: Error: Could not process rule: Message too long', 'refused', 'net.core.wmem_default'],
 ])('"%s" is reported with a remedy', (output, code, remedy) => {
   expect(toNftablesError(failure(output))).toMatchObject({ code, message: expect.stringContaining(remedy) });
 });

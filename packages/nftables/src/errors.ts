@@ -1,4 +1,4 @@
-import type { ProgramError } from '@wherry/basics';
+import { explainNetlinkError, type ProgramError } from '@wherry/basics';
 
 /**
  * - missing: the program is not installed
@@ -34,5 +34,5 @@ export function toNftablesError({ reason, detail, errorOutput }: ProgramError): 
     return new NftablesError('denied', `${message}: run this program as root`);
   if (/Unable to initialize Netlink socket|cache initialization failed: (Invalid argument|.*not supported)/.test(first))
     return new NftablesError('unsupported', `this kernel has no nftables (${message}): run "modprobe nf_tables"`);
-  return new NftablesError('refused', message);
+  return new NftablesError('refused', explainNetlinkError(message));
 }

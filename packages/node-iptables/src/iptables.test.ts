@@ -73,6 +73,11 @@ describe('run', () => {
     await expect(running).rejects.toMatchObject({ code: 'timeout' });
   });
 
+  test('names the sysctl that limits a transaction in an unprivileged container', async () => {
+    const script = 'echo "sendmsg() failed: Message too long" >&2; exit 1';
+    await expect(runCommand(['sh', '-c', script], 'x', plain)).rejects.toThrow('net.core.wmem_default');
+  });
+
   test('distinguishes a held lock and missing permissions from rejected input', async () => {
     const exitWithMessage = (words: string, status: number): Promise<string> =>
       runCommand(['sh', '-c', `echo "${words}" >&2; exit ${status}`], 'x', plain);

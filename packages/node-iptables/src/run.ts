@@ -1,4 +1,4 @@
-import { ProgramError, runProgram } from '@wherry/basics';
+import { explainNetlinkError, ProgramError, runProgram } from '@wherry/basics';
 import { IptablesError, type IptablesErrorCode } from './errors.ts';
 
 export interface ProgramOptions {
@@ -26,7 +26,7 @@ export async function runCommand(command: readonly string[], input: string, opti
     if (reason !== 'failed')
       throw new IptablesError(reason === 'missing' ? 'missing' : 'denied', `${program}: ${detail}`, { cause: error });
     const message = `${command[0]} exited with ${exitCode}: ${oneLine(errorOutput)}`;
-    throw new IptablesError(errorCodeOf(exitCode, errorOutput), message);
+    throw new IptablesError(errorCodeOf(exitCode, errorOutput), explainNetlinkError(message));
   }
 }
 

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readRootMemory, readCgroupUsage } from './cgroup-usage.ts';
+import { readRootCpuSeconds, readRootMemory, readCgroupUsage } from './cgroup-usage.ts';
 import { readNodeMemory } from '../stats/node-usage.ts';
 
 let root: string;
@@ -77,4 +77,11 @@ test('only the root cgroup of a container has a limit', async () => {
 
 test('a process that has ended has no usage', async () => {
   expect(readCgroupUsage({ pid: 7 }, root)).toBeUndefined();
+});
+
+test('the CPU time of a node in a container is that of its cgroup', async () => {
+  await write({ 'sys/fs/cgroup/cpu.stat': 'usage_usec 2500000\nuser_usec 2000000' });
+  expect(readRootCpuSeconds(root)).toBeUndefined();
+  await write({ 'sys/fs/cgroup/cgroup.type': 'domain' });
+  expect(readRootCpuSeconds(root)).toBe(2.5);
 });

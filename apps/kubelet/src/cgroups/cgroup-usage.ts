@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { cgroupFolder, isCgroupV2 } from './cgroupfs.ts';
 
@@ -93,6 +93,13 @@ export async function readRootMemory(
     }
   }
   return undefined;
+}
+
+/** Returns the CPU time of the container in which the kubelet runs. On a machine or with cgroup v1, it is undefined. */
+export function readRootCpuSeconds(root = ''): number | undefined {
+  // Every cgroup has this file, except the root cgroup of the machine.
+  if (!existsSync(`${root}/sys/fs/cgroup/cgroup.type`)) return undefined;
+  return numberAfter('usage_usec', readFileSync(`${root}/sys/fs/cgroup/cpu.stat`, 'utf8')) / 1e6;
 }
 
 /** Returns the number of processes and threads in the cgroup of a process, or 0 if the process has ended. */

@@ -4,7 +4,7 @@ import { retry, runProgram } from '@wherry/basics';
 import { usualPluginFolders } from '@wherry/cni';
 import { protocolAt } from '../host/choose-runtime.ts';
 import { type ClusterPaths, defaultContainerdEndpoint } from '../host/paths.ts';
-import { effectiveCapabilities } from '../host/processes/proc.ts';
+import { effectiveCapabilities, isInUserNamespace } from '../host/processes/proc.ts';
 import {
   findRunningProcess,
   readLogTail,
@@ -70,7 +70,7 @@ function configuration(): string {
   return `version = 2
 disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.nri.v1.nri"]
 [plugins."io.containerd.grpc.v1.cri"]
-restrict_oom_score_adj = ${(effectiveCapabilities() & sysResource) === 0n}
+restrict_oom_score_adj = ${(effectiveCapabilities() & sysResource) === 0n || isInUserNamespace()}
 [plugins."io.containerd.grpc.v1.cri".cni]
 bin_dir = ${JSON.stringify(findCniPlugins() ?? usualPluginFolders[0])}
 [plugins."io.containerd.grpc.v1.cri".registry]

@@ -6,8 +6,9 @@ import { ProgramError, runProgram, supportsTmpfsNoswap } from '@wherry/basics';
 import { succeeds } from '../../host/expected-errors.ts';
 import { findPackageManager, isOnPath } from '../../host/packages.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { effectiveCapabilities, readFileIfExists } from '../../host/processes/proc.ts';
+import { effectiveCapabilities, isInUserNamespace, readFileIfExists } from '../../host/processes/proc.ts';
 import { gatherRuntime, type RuntimeFacts } from '../../runtimes/engine-facts.ts';
+import { gatherContainer } from './gather-container.ts';
 import { gatherKernelModules } from './gather-kernel.ts';
 import { findPortsInUse } from './gather-ports.ts';
 import { requiredPrograms, type DiskFacts, type HostFacts } from './host-facts.ts';
@@ -37,6 +38,8 @@ export async function gatherHost(question: HostQuery): Promise<HostFacts> {
   return {
     root: process.getuid?.() === 0,
     capabilities: effectiveCapabilities(),
+    isInUserNamespace: isInUserNamespace(),
+    container: await gatherContainer(),
     kernel: release(),
     sysctls: Object.fromEntries(sysctls.flatMap(sysctl)),
     modules,

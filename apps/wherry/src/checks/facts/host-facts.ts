@@ -1,11 +1,15 @@
 import type { PackageManager, HostProgram } from '../../host/packages.ts';
 import type { RuntimeFacts } from '../../runtimes/engine-facts.ts';
+import type { ContainerFacts } from './gather-container.ts';
 
 /** Facts about a host that can be read without changing it. */
 export interface HostFacts {
   root: boolean;
   /** Effective capabilities of this process, from /proc/self/status. */
   capabilities: bigint;
+  isInUserNamespace?: boolean;
+  /** Undefined unless this host is a system container. */
+  container?: ContainerFacts | undefined;
   /** Kernel release, as `uname -r` prints it. */
   kernel: string;
   /** Kernel settings below /proc/sys that exist on this host. */

@@ -36,7 +36,7 @@ export function checkCri(
     );
   if (containerd?.restrictsOomScores === false && !canLowerOomScores)
     return failure(
-      'containerd lowers the OOM score of sandboxes, which fails without CAP_SYS_RESOURCE',
+      'containerd lowers the OOM score of sandboxes, which fails without CAP_SYS_RESOURCE and in an unprivileged container',
       `set restrict_oom_score_adj = true for the CRI plugin in ${configuration}, and restart containerd`,
     );
   return {

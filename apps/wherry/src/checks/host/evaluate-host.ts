@@ -2,6 +2,7 @@ import { familyOf, shellWord } from '@wherry/basics';
 import { finding, onlyRootMessage, type Finding } from '../../host/finding.ts';
 import { installHint } from '../../host/packages.ts';
 import { liveRestoreRemedy } from '../../runtimes/docker-configuration.ts';
+import { checkContainer } from '../container/check-container.ts';
 import { type HostFacts, requiredPrograms } from '../facts/host-facts.ts';
 import { checkCgroups } from './check-cgroups.ts';
 import { checkClock } from './check-clock.ts';
@@ -29,6 +30,7 @@ export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker')
   return [
     checkRoot(facts),
     checkKernel(facts),
+    ...(facts.container ? checkContainer(facts, facts.container) : []),
     checkCapabilities(facts),
     checkCgroups(facts),
     checkEngine(facts),
@@ -36,7 +38,10 @@ export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker')
     ...checkPrograms(facts),
     ...checkSysctls(facts),
     checkModule(facts, 'overlay', 'the layers of container images', false),
-    checkModule(facts, 'br_netfilter', 'Services whose client and endpoint are on the same node', false),
+    // A container has a stricter check of this module.
+    ...(facts.container
+      ? []
+      : [checkModule(facts, 'br_netfilter', 'Services whose client and endpoint are on the same node', false)]),
     checkModule(facts, 'vxlan', 'the pod network backend vxlan (not for host-gw)', false),
     ...checkPorts(facts),
     checkMemory(facts, minMemoryBytes[role]),
@@ -88,7 +93,8 @@ function checkCapabilities({ capabilities, root: isRoot }: HostFacts): Finding {
 
 function checkEngine(facts: HostFacts): Finding {
   const { engine: found, root: isRoot, packageManager, capabilities } = facts;
-  if ('cri' in found) return checkCri(found.cri, facts, ((capabilities >> capability.SYS_RESOURCE) & 1n) === 1n);
+  const canLowerOomScores = ((capabilities >> capability.SYS_RESOURCE) & 1n) === 1n && !facts.isInUserNamespace;
+  if ('cri' in found) return checkCri(found.cri, facts, canLowerOomScores);
   const install = installHint('dockerd', packageManager);
   if (!found.answers && /containerd|crio|Container Runtime Interface/.test(`${found.endpoint} ${found.problem}`)) {
     const remedy = found.endpoint.includes('crio')
@@ -125,7 +131,8 @@ function checkEngine(facts: HostFacts): Finding {
     found: `${version}, API ${apiVersion}, cgroup driver ${cgroupDriver}, storage ${storageDriver}`,
     problem:
       'Docker uses the storage driver vfs, which copies the whole image for every container: this is slow and fills the disk',
-    remedy: "move Docker's data-root to a file system that overlay2 supports (ext4, or xfs with ftype=1)",
+    remedy:
+      "move Docker's data-root to a file system that overlay2 supports (ext4, xfs with ftype=1, or ZFS 2.2 or newer)",
   });
 }
 

@@ -15,6 +15,7 @@ import {
   type PackageManager,
   proxyPrograms,
 } from '../../host/packages.ts';
+import { withContainerRemedies } from '../container/container-remedies.ts';
 import { gatherIptables, isModuleAvailable } from '../facts/gather-kernel.ts';
 import type { IptablesFacts } from '../facts/host-facts.ts';
 
@@ -34,7 +35,7 @@ export interface NetworkSupport {
 export async function checkNetworkSupport(cluster: ClusterConfiguration): Promise<Finding[]> {
   const usesIptables = proxyModeOf(cluster) !== 'nftables';
   const [modules, iptables] = await Promise.all([gatherModules(cluster), usesIptables ? gatherIptables() : undefined]);
-  return evaluateNetworkSupport(cluster, {
+  const findings = evaluateNetworkSupport(cluster, {
     root: process.getuid?.() === 0,
     packageManager: findPackageManager(),
     ipv6Off: whyIpv6IsOff(),
@@ -42,11 +43,12 @@ export async function checkNetworkSupport(cluster: ClusterConfiguration): Promis
     modules,
     iptables,
   });
+  return withContainerRemedies(findings);
 }
 
 /** Checks only the modules, which no package manager installs. */
 export async function checkProxyModules(cluster: ClusterConfiguration): Promise<Finding[]> {
-  return evaluateModules(cluster, await gatherModules(cluster));
+  return withContainerRemedies(evaluateModules(cluster, await gatherModules(cluster)));
 }
 
 export function evaluateNetworkSupport(cluster: ClusterConfiguration, facts: NetworkSupport): Finding[] {

@@ -17,7 +17,7 @@ const unprivileged = {
 };
 
 function problems(host: Partial<HostFacts>, changes: Partial<ContainerFacts> = {}) {
-  const container = { allowsNesting: true, hasLxcfs: true, hasAppArmor: false, sendBufferBytes: 4_194_304, ...changes };
+  const container = { allowsNesting: true, hasLxcfs: true, sendBufferBytes: 4_194_304, ...changes };
   return evaluateHost({ ...healthyHost, ...host, container }, 'control-plane').filter(({ ok }) => !ok);
 }
 
@@ -38,11 +38,6 @@ test('the default netlink buffer limits only an unprivileged container', () => {
   expect(problems(unprivileged, { sendBufferBytes: 212_992 })).toMatchObject([
     { fatal: false, problem: expect.stringContaining('about 50 Services') },
   ]);
-});
-
-test('a container that sees AppArmor must be able to load profiles', () => {
-  expect(problems(unprivileged, { hasAppArmor: true })).toEqual([]);
-  expect(problems(privileged, { hasAppArmor: true })).toMatchObject([{ check: 'AppArmor', fatal: true }]);
 });
 
 test('a container without lxcfs gets a warning', () => {

@@ -3,7 +3,6 @@ import type { HostFacts } from '../facts/host-facts.ts';
 import { configure, loadOnOuterHost } from './container-remedies.ts';
 import type { ContainerFacts } from '../facts/gather-container.ts';
 
-const macAdmin = 1n << 33n;
 /** The approximate size of the iptables rules of a Service with one endpoint, in a netlink message. */
 const bytesPerService = 4096;
 const wantedSendBufferBytes = 1024 * bytesPerService;
@@ -17,7 +16,6 @@ export function checkContainer(facts: HostFacts, container: ContainerFacts): Fin
     finding('container', true, { found: kind }),
     checkNesting(container),
     checkLxcfs(container),
-    ...checkAppArmor(facts, container),
     checkBridgeFilter(facts),
     ...(facts.isInUserNamespace ? [checkSendBuffer(container)] : []),
   ];
@@ -42,21 +40,6 @@ function checkLxcfs({ hasLxcfs }: ContainerFacts): Finding {
     problem: 'without lxcfs, the node may report the memory and CPUs of the outer host, and get more pods than fit',
     remedy: 'on the outer host, install and start lxcfs; then restart the container',
   });
-}
-
-/** Proxmox shows AppArmor to containers with Ubuntu, and LXC drops the capability in privileged containers. */
-function checkAppArmor({ root, capabilities, engine }: HostFacts, { hasAppArmor }: ContainerFacts): Finding[] {
-  const isOffInRuntime = 'cri' in engine && engine.cri.containerd?.appArmor === false;
-  if (!root || !hasAppArmor || isOffInRuntime) return [];
-  return [
-    finding('AppArmor', (capabilities & macAdmin) !== 0n, {
-      found: 'profiles can be loaded',
-      fatal: true,
-      problem: 'without CAP_MAC_ADMIN, the runtime cannot load its AppArmor profile: no pod can start',
-      remedy:
-        'add the lines "lxc.cap.drop:" and "lxc.cap.drop: sys_time sys_module sys_rawio" to Proxmox\'s /etc/pve/lxc/ID.conf (LXC: with " =" for ":"), and restart the container',
-    }),
-  ];
 }
 
 /** The kernel loads the other modules of the pod network on demand, also for a container. */

@@ -1,6 +1,5 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { ProgramError, runProgram } from '@wherry/basics';
 import { unlessFailing } from '../../host/expected-errors.ts';
@@ -13,8 +12,6 @@ export interface ContainerFacts {
   allowsNesting: boolean | undefined;
   /** Whether lxcfs shows the memory and CPUs of the container in /proc. */
   hasLxcfs: boolean;
-  /** Whether a runtime finds AppArmor, and so loads its default profile. */
-  hasAppArmor: boolean;
   /** The outer host's net.core.wmem_default. */
   sendBufferBytes: number;
 }
@@ -35,7 +32,6 @@ export async function gatherContainer(): Promise<ContainerFacts | undefined> {
   return {
     allowsNesting: await canMountProc(),
     hasLxcfs: readFileIfExists('/proc/self/mounts')?.includes(' /proc/meminfo ') === true,
-    hasAppArmor: existsSync('/sys/kernel/security/apparmor') && existsSync('/sbin/apparmor_parser'),
     sendBufferBytes: await readSendBufferBytes(),
   };
 }

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
-import { numberAfter, readRootMemory } from '../cgroups/cgroup-usage.ts';
+import { numberAfter, readRootCpuSeconds, readRootMemory } from '../cgroups/cgroup-usage.ts';
 
 export interface NodeMemory {
   readonly totalBytes: number;
@@ -66,6 +66,9 @@ export async function readProcessCount(): Promise<{ readonly running: number; re
 
 /** Returns the CPU time that this host has used since its start, as the sum over all cores. */
 export function readCpuSeconds(): number {
+  // In a container, /proc/stat includes the work of the outer host on the same cores, even with lxcfs.
+  const containerSeconds = readRootCpuSeconds();
+  if (containerSeconds !== undefined) return containerSeconds;
   const busyMs = cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0);
   return busyMs / 1000;
 }

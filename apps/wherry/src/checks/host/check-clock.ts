@@ -29,7 +29,7 @@ export function evaluateClocks(clocks: readonly (ClockDifference | UnknownClock)
       found: 'in sync with this host',
       fatal: differenceMs > fatalClockDifferenceMs,
       problem: `the clock of ${source} is ${seconds} s ${aheadMs > 0 ? 'ahead of' : 'behind'} the clock of this host`,
-      remedy: 'run "timedatectl set-ntp true" on both hosts',
+      remedy: 'run "timedatectl set-ntp true" on both hosts; for a container, on its outer host',
     });
   });
 }

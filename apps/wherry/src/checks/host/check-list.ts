@@ -3,6 +3,7 @@ import type { Host } from '../../config/host.ts';
 import { asWarning, type Finding } from '../../host/finding.ts';
 import type { NodeAddresses } from '../../host/network/node-addresses.ts';
 import type { RuntimeFacts } from '../../runtimes/engine-facts.ts';
+import { withContainerRemedies } from '../container/container-remedies.ts';
 import { gatherHost, type HostQuery } from '../facts/gather-host.ts';
 import { checkApiSegment } from './check-api-address.ts';
 import { checkCniPlugins } from './check-cri.ts';
@@ -26,7 +27,7 @@ export async function checkMachine(
   // Only root can read the settings of the kubelet, which may name another resolver.
   if (facts.root)
     findings.push(...(await checkResolver(query.nodeIp, query.kubeletExtraArgs).catch(unreadableResolver)));
-  return { findings, engine: facts.engine };
+  return { findings: withContainerRemedies(findings), engine: facts.engine };
 }
 
 /** Runs the checks that depend on the ranges, the proxy mode and the pod network of the cluster. */
@@ -37,7 +38,7 @@ export async function checkMachineForCluster(
   const { cluster } = host;
   return [
     ...(await checkNetworkSupport(cluster)),
-    ...(cluster.podNetwork.backend === 'wireguard' ? await checkWireguard() : []),
+    ...(cluster.podNetwork.backend === 'wireguard' ? withContainerRemedies(await checkWireguard()) : []),
     ...(host.role === 'control-plane' ? await checkApiSegment(cluster) : []),
     ...checkCniPlugins(engine, cluster.podNetwork.backend),
     // A VPN comes and goes, and released versions set up hosts with such routes.

@@ -14,15 +14,13 @@ function node(name: string, status = 'True'): Node {
 
 /** A member with a question mark does not answer. */
 function members(text: string): RemovalFacts['members'] {
-  return text
-    .split(' ')
-    .map((word) => ({
-      id: word,
-      name: word[0]!,
-      endpoint: '',
-      learner: false,
-      term: word.endsWith('?') ? undefined : 1,
-    }));
+  return text.split(' ').map((word) => ({
+    id: word,
+    name: word[0]!,
+    endpoint: '',
+    learner: false,
+    term: word.endsWith('?') ? undefined : 1,
+  }));
 }
 
 function volume(values: string[], spec: PersistentVolume['spec'] = {}, phase = 'Bound'): PersistentVolume {

@@ -249,7 +249,18 @@ describe('daemons as systemd units', () => {
     await services.remove('kubelet');
     expect(readdirSync(folder())).toEqual([]);
     expect(await services.list()).toEqual([]);
-    expect(calls.slice(-2)).toEqual([`disable --now ${unitName(paths, 'kubelet')}`, 'daemon-reload']);
+    expect(calls.slice(-3)).toEqual([
+      `disable --now ${unitName(paths, 'kubelet')}`,
+      'stop wherry.slice',
+      'daemon-reload',
+    ]);
+  });
+
+  test('keep their slice while another daemon is in it', async () => {
+    await services.ensure(component('kubelet'));
+    await services.ensure(component('apiserver'));
+    await services.remove('kubelet');
+    expect(calls).not.toContain('stop wherry.slice');
   });
 
   test('can be stopped although the disk with their service files is lost', async () => {

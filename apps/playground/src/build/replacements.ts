@@ -27,7 +27,7 @@ const replacements: Readonly<Record<string, Replacement>> = {
     './fs.ts':
       'constants existsSync globSync mkdirSync readdirSync readFileSync renameSync rmSync statSync writeFileSync',
     absent:
-      'accessSync closeSync createReadStream fchmodSync fchownSync fstatSync fsyncSync openSync statfsSync writeSync',
+      'accessSync closeSync createReadStream fchmodSync fchownSync fstatSync fsyncSync lstatSync openSync statfsSync writeSync',
   },
   'node:fs/promises': {
     './fs.ts': 'constants mkdir mkdtemp open readdir readFile rename rm stat writeFile',

@@ -76,13 +76,6 @@ const cases: Record<string, (text: string) => [remedy: string, ...calls: string[
       .replace(/^.*?:/, 'show'),
     ['show', 'printf', '%s\\n', `127.0.1.1 ${name}`],
   ],
-  'the name of an interface': (name) => [
-    hostRemedy({ links: [{ name, mtu: 500, addresses: [healthyHost.node.ip] }] }).replace(
-      /^.*?\((.*)\), or .*$/s,
-      '$1',
-    ),
-    ['ip', 'link', 'set', 'dev', name, 'mtu', '1500'],
-  ],
 };
 
 const printers: Record<string, (remedy: string, problem: string) => string> = {

@@ -26,7 +26,15 @@ const hostPrograms =
 const recorded = ['npm', 'node', 'npx', 'vitest'];
 
 /** These scripts need no npm packages, or only other scripts use them. */
-const withoutPackages = ['programs', 'node-path', 'sandbox', 'release-notes', 'folder-cycles.ts'];
+const withoutPackages = [
+  'programs',
+  'node-path',
+  'sandbox',
+  'release-notes',
+  'installer',
+  'lint-scripts',
+  'folder-cycles.ts',
+];
 const scripts = readdirSync(join(root, 'scripts')).filter((name) => !withoutPackages.includes(name));
 const { scripts: npmScripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
   scripts: Record<string, string>;

@@ -101,7 +101,9 @@ function assignmentsOf(row: SettingRow, wanted: object, present: object): string
   if (row.type !== 'flags') {
     // A switch that is off is not stored. A new host has no record yet, and may get the switch by default.
     const isOff = row.type === 'switch' && before === undefined && 'complete' in present;
-    return isSameSettings(value, isOff ? false : before) ? [] : [`${row.name}=${value as string}`];
+    const current = isOff ? false : before;
+    if (isSameSettings(value, current)) return [];
+    return [`${row.name}=${value as string}`];
   }
   const named = (flags: unknown, name: string): ExtraArg[] => (flags as ExtraArg[]).filter((one) => one.name === name);
   return (value as ExtraArg[])

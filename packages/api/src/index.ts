@@ -61,6 +61,10 @@ export { isForbiddenKubeletLabel } from './logic/kubelet-labels.ts';
 export { addOnNames } from './logic/add-ons.ts';
 export { loadBalancer, loadBalancerSource, type LoadBalancerSource } from './logic/load-balancer.ts';
 export { localPath, volumeRecordsFolder, type VolumeRecord } from './logic/local-path.ts';
+export * from './logic/shared-volumes.ts';
+export * from './logic/volume-backup.ts';
+export * from './logic/volume-folders.ts';
+export * from './logic/volume-size-limit.ts';
 export {
   canRestartAllContainers,
   declaredNodeFeatures,

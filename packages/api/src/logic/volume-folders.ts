@@ -1,0 +1,32 @@
+/** The kubelet's path that returns a `VolumeFolder` for each folder of a provisioned volume on its node. */
+export const volumeFoldersPath = '/stats/volumes';
+
+/**
+ * - `current`: the folder that pods mount, named after its PersistentVolume.
+ * - `incoming`: an incomplete copy, which a move fills.
+ * - `old`: the data that a move has left behind.
+ */
+export type VolumeFolderRole = 'current' | 'incoming' | 'old';
+
+export interface VolumeFolder {
+  /** The name of the PersistentVolume. */
+  readonly volume: string;
+  /** The claim, as `namespace/name`. */
+  readonly claim: string;
+  readonly path: string;
+  readonly role: VolumeFolderRole;
+  /** Whether the folder is recorded, but does not exist. */
+  readonly isMissing: boolean;
+  /** Undefined until the folder has been measured. */
+  readonly usedBytes?: number | undefined;
+  /** The free space of the folder's disk. */
+  readonly freeBytes?: number | undefined;
+}
+
+/** Parses the names `pvc-UID`, `pvc-UID.incoming` and `pvc-UID.old-TIME`. Returns undefined for all others. */
+export function parseVolumeFolderName(name: string): Pick<VolumeFolder, 'volume' | 'role'> | undefined {
+  const [, volume, suffix] = /^(pvc-[0-9a-f-]{36})(\.incoming|\.old-\d+)?$/.exec(name) ?? [];
+  if (volume === undefined) return undefined;
+  if (suffix === undefined) return { volume, role: 'current' };
+  return { volume, role: suffix === '.incoming' ? 'incoming' : 'old' };
+}

@@ -40,6 +40,7 @@ import {
   volumeAttributesClassProtectionController,
   volumeProtectionController,
 } from './storage-protection/controllers.ts';
+import { sharedVolumeProvisioner } from './shared-volume/controller.ts';
 import { statefulSetController } from './stateful-set/controller.ts';
 import { taintEvictionController } from './taint-eviction/controller.ts';
 import { ttlAfterFinishedController } from './ttl-after-finished/controller.ts';
@@ -104,6 +105,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
     volumeExpander(),
     ephemeralVolumeController(5),
     localPathProvisioner(),
+    sharedVolumeProvisioner(),
     claimProtectionController(),
     volumeProtectionController(),
     volumeAttributesClassProtectionController(),
@@ -150,6 +152,7 @@ const names = [
   'persistentvolume-expander-controller',
   'ephemeral-volume-controller',
   'local-path-provisioner-controller',
+  'shared-volume-provisioner-controller',
   'persistentvolumeclaim-protection-controller',
   'persistentvolume-protection-controller',
   'volumeattributesclass-protection-controller',

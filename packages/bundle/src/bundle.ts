@@ -25,6 +25,7 @@ const sharedPrograms = [
 ] as const;
 /** Scripts that run in a separate process or thread. */
 const scriptSources: Readonly<Record<string, string>> = {
+  'bind-sub-path': 'apps/kubelet/src/volumes/nfs/bind-sub-path.ts',
   'connect-inside': 'apps/kubelet/src/runtime/docker/streams/connect-inside.ts',
   'plugin-thread': 'apps/scheduler/src/plugin-files/plugin-thread.ts',
 };

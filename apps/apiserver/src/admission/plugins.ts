@@ -18,6 +18,7 @@ import { privilegeEscalationCheck } from './plugins/privilege-escalation.ts';
 import { resourceQuota } from './plugins/resource-quota.ts';
 import { runtimeClass } from './plugins/runtime-class.ts';
 import { serviceAccount } from './plugins/service-account.ts';
+import { sharedVolumeRestriction } from './plugins/shared-volumes.ts';
 import { defaultStorageClass, persistentVolumeClaimResize, storageObjectInUseProtection } from './plugins/storage.ts';
 import { defaultTolerationSeconds, taintNodesByCondition } from './plugins/taints.ts';
 
@@ -30,6 +31,7 @@ const admissionPlugins: readonly AdmissionPlugin[] = [
   nodeRestriction,
   taintNodesByCondition,
   podSecurity,
+  sharedVolumeRestriction,
   priority,
   defaultTolerationSeconds,
   defaultStorageClass,

@@ -82,11 +82,11 @@ async function nodeOf(
   return name === undefined ? undefined : (cache.get(nodes, name) ?? (await live.get(nodes, undefined, name)));
 }
 
-function volumesOf(pod: Pod, cache: Cache): string[] {
+export function volumesOf(pod: Pod, cache: Cache): string[] {
   return claimKeysOfPod(pod).flatMap((key) => cache.byIndex(persistentVolumes, 'claim', key).map(keyOf));
 }
 
-function usersOf(volume: PersistentVolume, cache: Cache): Pod[] {
+export function usersOf(volume: PersistentVolume, cache: Cache): Pod[] {
   if (isMarkedUsed(volume)) return [];
   const { namespace = '', name = '' } = volume.spec.claimRef ?? {};
   return cache.byIndex(pods, 'claim', `${namespace}/${name}`);

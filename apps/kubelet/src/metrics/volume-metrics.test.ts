@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import type { StatsSources } from '../stats/stats-sources.ts';
 import { emptyDirPlugin } from '../volumes/empty-dir.ts';
 import { LocalPlugin } from '../volumes/local.ts';
-import { nfsPlugin } from '../volumes/nfs.ts';
+import { NfsPlugin } from '../volumes/nfs/nfs-plugin.ts';
 import { VolumeManager } from '../volumes/volume-manager.ts';
 import { registerVolumeMetrics } from './volume-metrics.ts';
 
@@ -13,7 +13,7 @@ test('the volumes of claims are measured, except those of a file server', async 
   const ready = new Map([
     ['data', { path: tmpdir(), plugin: new LocalPlugin() }],
     ['cache', { path: tmpdir(), plugin: emptyDirPlugin }],
-    ['shared', { path: tmpdir(), plugin: nfsPlugin }],
+    ['shared', { path: tmpdir(), plugin: new NfsPlugin(tmpdir()) }],
     ['gone', { path: '/does/not/exist', plugin: new LocalPlugin() }],
   ]);
   const manager = Object.assign(new VolumeManager(tmpdir()), { readyVolumes: () => ready });

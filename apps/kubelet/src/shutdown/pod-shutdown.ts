@@ -2,6 +2,7 @@ import { isPodTerminal } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import { nodeReference } from '../events.ts';
 import { isCritical, runningContainers } from '../pod/state/pod-properties.ts';
+import { unmountNfsForShutdown } from '../volumes/nfs/shutdown.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import type { PodManager } from '../worker/pod-manager.ts';
 import type { PodWorker } from '../worker/pod-worker.ts';
@@ -46,6 +47,9 @@ export function podShutdown(options: PodShutdownOptions): ShutdownHandler {
       );
       await stopPods(parts, ordinary, gracePeriodMs - criticalMs, signal);
       await stopPods(parts, critical, criticalMs, signal);
+      await unmountNfsForShutdown(parts.rootDir, parts.log).catch((err: unknown) =>
+        parts.log.warn({ err }, 'nfs volumes not unmounted for the shutdown'),
+      );
       const isReported = ({ uid, history }: PodWorker): boolean =>
         history.released && parts.containerCache.pod(uid).sandboxes.length === 0 && parts.statuses.isWritten(uid);
       await poll(() => active.every(isReported), { timeoutMs: reportTimeoutMs, intervalMs, signal });

@@ -28,7 +28,8 @@ import { downwardApiPlugin } from './downward-api.ts';
 import { emptyDirPlugin } from './empty-dir.ts';
 import { createMissingHostPath, hostPathPlugin } from './host-path.ts';
 import { LocalPlugin } from './local.ts';
-import { nfsPlugin } from './nfs.ts';
+import { NfsPlugin } from './nfs/nfs-plugin.ts';
+import { bindNfsSubPath } from './nfs/sub-path.ts';
 import type { PersistentVolumeLookup } from './objects/claim-resolver.ts';
 import { projectedPlugin } from './projected.ts';
 import { secretPlugin } from './secret.ts';
@@ -81,6 +82,7 @@ export class VolumeManager {
   readonly #records: VolumeRecords;
   readonly #mounted: VolumeObserver;
   readonly #local: LocalPlugin;
+  readonly #nfs: NfsPlugin;
   readonly #log: Logger | undefined;
   readonly #plugins: readonly VolumePlugin[];
   /** The volumes of each pod, by uid and by name of the volume. */
@@ -94,7 +96,8 @@ export class VolumeManager {
     log?: Logger,
   ) {
     this.#local = new LocalPlugin(log);
-    this.#plugins = [...privatePlugins, hostPathPlugin, nfsPlugin, this.#local, ...otherPlugins];
+    this.#nfs = new NfsPlugin(rootDir);
+    this.#plugins = [...privatePlugins, hostPathPlugin, this.#nfs, this.#local, ...otherPlugins];
     this.#log = log;
     this.#rootDir = rootDir;
     this.#mounted = mounted;
@@ -213,6 +216,7 @@ export class VolumeManager {
     images: ReadonlyMap<string, VolumeImage>,
   ): Promise<ContainerMount[]> {
     await this.#labelLocalPathVolumes(pod, container);
+    await this.#checkNfsServers(pod, container);
     const mounts: ContainerMount[] = [];
     const budget = processBudget('the subpaths');
     for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
@@ -232,8 +236,9 @@ export class VolumeManager {
       const ready = this.readyVolumes(pod.metadata.uid).get(mount.name);
       if (!subPath && ready?.isUntypedHostPath) await createMissingHostPath(volume);
       const mountPoint = `${this.dirs(pod).root}/volume-subpaths/${mount.name}/${container.name}/${index}`;
+      const bind = ready?.plugin === this.#nfs ? bindNfsSubPath : bindSubPath;
       const source = subPath
-        ? await bindSubPath(volume, subPath, mountPoint, { create: image === undefined }).catch((error: unknown) => {
+        ? await bind(volume, subPath, mountPoint, { create: image === undefined }).catch((error: unknown) => {
             throw subPathError(error, mount, container.name);
           })
         : volume;
@@ -246,6 +251,15 @@ export class VolumeManager {
       });
     }
     return mounts;
+  }
+
+  async #checkNfsServers(pod: Pod, { volumeMounts = [] }: Container): Promise<void> {
+    for (const [name, { path, plugin }] of this.readyVolumes(pod.metadata.uid)) {
+      if (plugin !== this.#nfs || !volumeMounts.some((mount) => mount.name === name)) continue;
+      await this.#nfs.checkServer(path).catch((error: unknown) => {
+        throw new VolumeSetupError(name, error);
+      });
+    }
   }
 
   /** Other persistent volumes and paths of the host keep the labels that their owner gave them. */
@@ -261,6 +275,7 @@ export class VolumeManager {
     this.#pods.delete(podUid);
     const paths = new PodPaths(this.#rootDir, podUid);
     // The mount of a subPath would keep its volume busy.
+    await this.#nfs.unmountSubPaths(podUid);
     await removeTree(`${paths.root}/volume-subpaths`);
     // These come first, so that an eviction frees space even if a driver hangs or cannot work on the full disk.
     for (const plugin of this.#plugins) if (!plugin.tearDown) await removeTree(paths.volume(plugin.name, ''));

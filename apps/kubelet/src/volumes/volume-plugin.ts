@@ -14,10 +14,10 @@ import type { TokenLookup } from './objects/tokens.ts';
  * - When the pod ends, the kubelet calls tearDown(). It then unmounts and deletes everything in `request.dir`. It changes no other path.
  *
  * @example
- * const nfsPlugin: VolumePlugin<NfsSource> = {
- *   name: 'nfs',
- *   sourceOf: (volume, claimed) => (claimed?.spec ?? volume).nfs,
- *   setUp: (source, { dir }) => mountNfs(source, dir, []),
+ * const hostPathPlugin: VolumePlugin<{ path: string }> = {
+ *   name: 'host-path',
+ *   sourceOf: (volume, claimed) => (claimed?.spec ?? volume).hostPath,
+ *   setUp: ({ path }) => realpath(path),
  * };
  */
 export interface VolumePlugin<Source = unknown> {

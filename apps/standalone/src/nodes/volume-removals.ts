@@ -1,9 +1,9 @@
 import { isNotFound } from '@wherry/apimachinery';
-import { localPath, nodes, type Node } from '@wherry/api';
+import { localPath, nodes, sharedVolumes, type Node } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 
 /**
- * Confirms that the directories of deleted local volumes are removed. The volume provisioner requests a removal by a
+ * Confirms that the directories of deleted volumes are removed. The volume provisioner requests a removal by a
  * node annotation and waits until its value is empty. Simulated nodes have no such directories.
  */
 export async function confirmVolumeRemovals(client: RestClient, node: Node, signal: AbortSignal): Promise<void> {
@@ -19,9 +19,10 @@ export async function confirmVolumeRemovals(client: RestClient, node: Node, sign
 
 function requestedRemovals({ metadata }: Node): Record<string, string> {
   const all = Object.entries(metadata.annotations ?? {});
+  const prefixes = [localPath.removalAnnotationPrefix, sharedVolumes.removalAnnotationPrefix];
   return Object.fromEntries(
     all
-      .filter(([key, path]) => key.startsWith(localPath.removalAnnotationPrefix) && path !== '')
+      .filter(([key, path]) => prefixes.some((prefix) => key.startsWith(prefix)) && path !== '')
       .map(([key]) => [key, '']),
   );
 }

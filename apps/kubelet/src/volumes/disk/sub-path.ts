@@ -98,7 +98,7 @@ async function openWithoutLinks(root: string, parts: readonly string[], create: 
     try {
       const isMissing = (await lstat(name).catch(ignoreMissing)) === undefined;
       if (isMissing && !create) throw new Error(`subPath "${parts.join('/')}" does not exist in the volume`);
-      if (isMissing) await mkdir(name, { mode: 0o750 });
+      if (isMissing) await mkdir(name, { mode: 0o750 }).catch(ignoreExisting);
       const next = await open(name, flags);
       await current.close();
       current = next;
@@ -113,6 +113,11 @@ async function openWithoutLinks(root: string, parts: readonly string[], create: 
     }
   }
   return current;
+}
+
+/** Pods that share a volume can create the same directory at the same time. */
+function ignoreExisting(error: NodeJS.ErrnoException): void {
+  if (error.code !== 'EEXIST') throw error;
 }
 
 /** Sets the group and the mode of a directory. The group comes first, because changing it clears the setgid bit. */

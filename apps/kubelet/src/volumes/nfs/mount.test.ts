@@ -2,7 +2,7 @@ import { chmod, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { mountNfs } from './nfs.ts';
+import { mountNfs } from './mount.ts';
 
 let dir: string;
 const path = process.env['PATH'];

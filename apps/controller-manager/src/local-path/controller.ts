@@ -54,7 +54,8 @@ export function localPathProvisioner(): Controller<VolumeProvisioningView | Loca
       const claim = cache.get(persistentVolumeClaims, key);
       if (claim === undefined || !isWaitingForUs(claim)) return undefined;
       const storageClass = cache.get(storageClasses, storageClassOf(claim));
-      return storageClass && { claim, storageClass, node: await nodeOf(claim, cache, live) };
+      if (storageClass?.provisioner !== localPath.provisioner) return undefined;
+      return { claim, storageClass, node: await nodeOf(claim, cache, live) };
     },
     reconcile: (view) => ('volume' in view ? reconcileVolume(view) : reconcileClaim(view)),
   };

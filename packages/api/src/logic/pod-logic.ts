@@ -3,4 +3,5 @@ export { getCondition, isNodeReady, isPodActive, isPodReady, isPodTerminal, read
 export { imageBuildCommand, ownImageName } from './own-images.ts';
 export { podLimits, podRequests } from './pod-requests.ts';
 export { findUntoleratedTaint, matchesNodeAffinity } from './scheduling.ts';
+export { nfsFailureOf, sharedVolumes } from './shared-volumes.ts';
 export { claimKeysOfPod, storageClassOf, withoutUnusedVolumes } from './volume-binding.ts';

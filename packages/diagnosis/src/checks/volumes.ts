@@ -5,14 +5,16 @@ import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts'
 import { kubectl } from '../repairs/commands.ts';
 import { editPodsCommands } from '../repairs/pod-templates.ts';
 import { listNames, namesOf, sentence, titleOf } from '../wording.ts';
+import { checkNfsVolumes } from './nfs.ts';
 import { isNodeLost, releaseVolumesCommands } from './nodes.ts';
 import { containersOf } from './pod-state.ts';
 
 /** Time in which a volume normally moves between nodes, and in which a driver registers on a new node. */
 const attachMs = 60_000;
 
-/** Explains why a pod on a node does not get its CSI volumes. */
+/** Explains why a pod on a node does not get its NFS or CSI volumes. */
 export function* checkVolumes(view: ClusterView, pod: Pod): Iterable<Observation> {
+  yield* checkNfsVolumes(view, pod);
   const { startTime = pod.metadata.creationTimestamp } = pod.status ?? {};
   const waitedMs = view.ageMs(readyCondition(pod)?.lastTransitionTime ?? startTime);
   if (waitedMs < attachMs || containersOf(pod).some(({ status }) => status.state?.waiting === undefined)) return;

@@ -47,7 +47,10 @@ export function podShutdown(options: PodShutdownOptions): ShutdownHandler {
       );
       await stopPods(parts, ordinary, gracePeriodMs - criticalMs, signal);
       await stopPods(parts, critical, criticalMs, signal);
-      await unmountNfsForShutdown(parts.rootDir, parts.log).catch((err: unknown) =>
+      const stuck = active
+        .map(({ uid }) => uid)
+        .filter((uid) => runningContainers(parts.containerCache.pod(uid)).length > 0);
+      await unmountNfsForShutdown(parts.rootDir, stuck, parts.log).catch((err: unknown) =>
         parts.log.warn({ err }, 'nfs volumes not unmounted for the shutdown'),
       );
       const isReported = ({ uid, history }: PodWorker): boolean =>

@@ -10,7 +10,7 @@ import { outputOf, runOnNfs } from './run-on-nfs.ts';
 export type NfsSource = NonNullable<Volume['nfs']>;
 
 const mountTimeoutMs = 30_000;
-const unmountTimeoutMs = 5_000;
+const unmountTimeoutMs = 30_000;
 
 /**
  * Mounts a directory of an NFS server at `dir`, unless it is a mount point already. This needs the program mount.nfs
@@ -46,7 +46,7 @@ export async function detachBelow(dir: string): Promise<void> {
   for (const point of (await mountsBelow(dir)).reverse()) {
     if (!(await mountsBelow(dir)).includes(point)) continue;
     const before = (await mountsBelow(point)).length;
-    const { errors } = await detach(point);
+    const { errors } = await detach(point, unmountTimeoutMs);
     // umount can hang after it has removed the mount, so the table of mounts decides.
     if ((await mountsBelow(point)).length >= before && before > 0)
       throw new VolumeError(`${point} is still mounted: ${errors}`);
@@ -54,9 +54,9 @@ export async function detachBelow(dir: string): Promise<void> {
 }
 
 /** Runs umount with the options that keep it from accessing the mounted files. */
-export function detach(point: string, flags: readonly string[] = []): ReturnType<typeof runOnNfs> {
+export function detach(point: string, timeoutMs: number, flags: readonly string[] = []): ReturnType<typeof runOnNfs> {
   const args = ['--lazy', '--no-canonicalize', '--internal-only', ...flags, '--', point];
-  return runOnNfs('umount', args, { timeoutMs: unmountTimeoutMs });
+  return runOnNfs('umount', args, { timeoutMs });
 }
 
 /** Unmounts a directory and removes it. This is never recursive, so it cannot delete files on the server. */

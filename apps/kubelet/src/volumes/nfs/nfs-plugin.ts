@@ -8,8 +8,6 @@ import { detachBelow, mountNfs, mountPointsIn, removeMountPoint, type NfsSource 
 import { askServer, outputOf } from './run-on-nfs.ts';
 import { createSharedFolder } from './shared-folder.ts';
 
-const answerTimeoutMs = 10_000;
-
 /** Provides the volumes of type nfs, which include shared volumes. Only child processes access their files. */
 export class NfsPlugin implements VolumePlugin<NfsSource> {
   readonly name = 'nfs';
@@ -42,7 +40,7 @@ export class NfsPlugin implements VolumePlugin<NfsSource> {
    * @throws {VolumeError} if the server is away
    */
   async checkServer(dir: string): Promise<void> {
-    outputOf(await askServer(dir, answerTimeoutMs), 'the NFS volume is not available');
+    outputOf(await askServer(dir), 'the NFS volume is not available');
   }
 
   /** Keeps the kubelet from measuring the path itself. */

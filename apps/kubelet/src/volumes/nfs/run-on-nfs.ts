@@ -13,6 +13,8 @@ export interface NfsProgramResult {
   readonly errors: string;
 }
 
+/** Long enough for a server whose disks must spin up. */
+const answerTimeoutMs = 20_000;
 const maxOutputLength = 16_384;
 /** The commands whose process has not ended, although it was killed. */
 const stuck = new Set<string>();
@@ -56,8 +58,8 @@ export function runOnNfs(
 }
 
 /** Asks the server of a mount for the size of its file system, which the kernel never takes from a cache. */
-export function askServer(dir: string, timeoutMs: number): Promise<NfsProgramResult> {
-  return runOnNfs('stat', ['-f', '--', dir], { timeoutMs });
+export function askServer(dir: string): Promise<NfsProgramResult> {
+  return runOnNfs('stat', ['-f', '--', dir], { timeoutMs: answerTimeoutMs });
 }
 
 /**

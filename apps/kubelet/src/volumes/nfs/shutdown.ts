@@ -7,43 +7,36 @@ import { detach } from './mount.ts';
 import { askServer } from './run-on-nfs.ts';
 import { removalMountsFolder } from './shared-cleaner.ts';
 
-const answerTimeoutMs = 5_000;
+const unmountTimeoutMs = 5_000;
 
 /**
  * Unmounts the NFS volumes that are left after the pods were stopped for a shutdown. A server on this host still runs
- * at that time. If a server is away, the requests to it are cancelled, and unwritten data is lost. Otherwise their
- * processes could not be killed, and systemd would wait for each of them.
+ * at that time. A process with unwritten data cannot be killed while its server is away, and systemd would wait for it.
+ * So the requests to such a server are cancelled, and the data is lost.
+ * @param stuckPods the uids of the pods whose containers have not ended
  */
-export async function unmountNfsForShutdown(rootDir: string, log: Logger): Promise<void> {
+export async function unmountNfsForShutdown(rootDir: string, stuckPods: readonly string[], log: Logger): Promise<void> {
   const root = await realpath(rootDir);
-  const own = readMountTable()
-    .filter(({ path }) => path.startsWith(`${root}/`))
-    .reverse();
-  const volumes = own.filter(({ path }) => isNfsVolume(relative(root, path)));
-  const devices = new Set(volumes.map(({ device }) => device));
+  const own = readMountTable().filter(({ path }) => path.startsWith(`${root}/`));
   // The mounts of subPaths have the device of their volume.
-  await Promise.all(
-    [...devices].map((wanted) =>
-      unmountExport(
-        own.filter(({ device }) => device === wanted),
-        log,
-      ),
-    ),
-  );
+  const unmounts = [...Map.groupBy(own, ({ device }) => device).values()].map(async (mounts) => {
+    const volumes = mounts.filter(({ path }) => isNfsVolume(relative(root, path)));
+    if (volumes.length === 0) return;
+    const suspect = volumes.find(({ path }) => stuckPods.some((uid) => path.startsWith(`${root}/pods/${uid}/`)));
+    if (suspect !== undefined && (await askServer(suspect.path)).exitCode === null) await cancelRequests(suspect, log);
+    // systemd unmounts whatever stays.
+    await Promise.all(mounts.map(({ path }) => detach(path, unmountTimeoutMs)));
+  });
+  await Promise.all(unmounts);
 }
 
 function isNfsVolume(path: string): boolean {
   return /^pods\/[^/]+\/volumes\/kubernetes\.io~nfs\/[^/]+$/.test(path) || path.startsWith(`${removalMountsFolder}/`);
 }
 
-async function unmountExport(mounts: readonly MountEntry[], log: Logger): Promise<void> {
-  // Pod workers unmount at the same time, so one path alone could already be a local directory.
-  const answers = await Promise.all(mounts.map(({ path }) => askServer(path, answerTimeoutMs)));
-  const silent = mounts.find((_, index) => answers[index]?.exitCode === null);
-  if (silent !== undefined) {
-    log.warn({ path: silent.path }, 'requests to an nfs server cancelled for the shutdown');
-    // Linux has this file since 6.5. It also fails later requests, while --force fails only the pending ones.
-    await writeFile(`/sys/fs/nfs/${silent.device}/shutdown`, '1', { flag: 'r+' }).catch(ignoreMissing);
-  }
-  await Promise.all(mounts.map(({ path }) => detach(path, silent === undefined ? [] : ['--force'])));
+async function cancelRequests({ path, device }: MountEntry, log: Logger): Promise<void> {
+  log.warn({ path }, 'requests to an nfs server cancelled for the shutdown');
+  // Linux has this file since 6.5. It also fails later requests, while --force fails only the pending ones.
+  await writeFile(`/sys/fs/nfs/${device}/shutdown`, '1', { flag: 'r+' }).catch(ignoreMissing);
+  await detach(path, unmountTimeoutMs, ['--force']);
 }

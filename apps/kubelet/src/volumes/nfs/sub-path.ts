@@ -6,7 +6,7 @@ import { detachBelow } from './mount.ts';
 import { outputOf, runOnNfs } from './run-on-nfs.ts';
 
 const script = new URL('./bind-sub-path.ts', import.meta.url);
-const timeoutMs = 30_000;
+const timeoutMs = 60_000;
 /** Each process needs about 50 MiB. */
 const processes = new ConcurrencyLimit(2, timeoutMs / 3);
 

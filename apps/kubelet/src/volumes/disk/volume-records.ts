@@ -1,5 +1,5 @@
-import { mkdir, rm } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import {
   localPath,
   volumeAnnotations,
@@ -7,8 +7,10 @@ import {
   type PersistentVolume,
   type VolumeRecord,
 } from '@wherry/api';
-import { writeFileAtomically } from '@wherry/basics';
+import { isTemporaryName, writeFileAtomically } from '@wherry/basics';
 import { readFileIfPresent } from '@wherry/pki/files';
+import { ignoreMissing } from '../../files.ts';
+import type { Logger } from '../../logger.ts';
 
 /**
  * Records in a file which claim each PersistentVolume on this host belongs to. `wherry reset` reads these files before
@@ -28,9 +30,33 @@ export class VolumeRecords {
     // commands could delete these. All other directories belong to the user.
     if (!isProvisioned && !resolve(path).startsWith(`${dirname(resolve(this.#rootDir))}/`)) return;
     const { namespace = '', name = '' } = spec.claimRef ?? {};
-    const record: VolumeRecord = { path: resolve(path), claim: `${namespace}/${name}` };
+    await this.#write(metadata.name, { path: resolve(path), claim: `${namespace}/${name}` });
+  }
+
+  /** Records a folder under its own name, which has() and remove() then accept. */
+  writeFolder({ path, claim }: VolumeRecord): Promise<void> {
+    return this.#write(basename(path), { path: resolve(path), claim });
+  }
+
+  /** Returns the records in the order of their names. A damaged record is left out until write() replaces it. */
+  async list(log?: Logger): Promise<VolumeRecord[]> {
+    const names = (await readdir(join(this.#rootDir, volumeRecordsFolder)).catch(ignoreMissing)) ?? [];
+    const records: VolumeRecord[] = [];
+    for (const name of names.filter((candidate) => !isTemporaryName(candidate)).sort()) {
+      const text = await readFileIfPresent(this.#file(name));
+      if (text === undefined) continue;
+      try {
+        records.push(parseRecord(text));
+      } catch (err) {
+        log?.warn({ path: this.#file(name), err }, 'damaged volume record ignored');
+      }
+    }
+    return records;
+  }
+
+  async #write(name: string, record: VolumeRecord): Promise<void> {
     const text = `${JSON.stringify(record)}\n`;
-    const file = this.#file(metadata.name);
+    const file = this.#file(name);
     if ((await readFileIfPresent(file)) === text) return;
     await mkdir(dirname(file), { recursive: true, mode: 0o700 });
     await writeFileAtomically(file, text);
@@ -47,4 +73,10 @@ export class VolumeRecords {
   #file(volume: string): string {
     return join(this.#rootDir, volumeRecordsFolder, volume);
   }
+}
+
+function parseRecord(text: string): VolumeRecord {
+  const { path, claim } = JSON.parse(text) as Record<string, unknown>;
+  if (typeof path === 'string' && isAbsolute(path) && typeof claim === 'string') return { path, claim };
+  throw new Error('the record needs an absolute path and a claim');
 }

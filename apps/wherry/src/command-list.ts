@@ -120,6 +120,11 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/operate/image-command.ts')).imageCommand,
   },
   {
+    name: 'volume',
+    summary: 'Manage the data of persistent volumes',
+    load: async () => (await import('./commands/volume/volume-command.ts')).volumeCommand,
+  },
+  {
     name: 'supervise',
     summary: 'Run the daemons of this host and restart them when they fail, on hosts without systemd',
     load: async () => (await import('./commands/operate/supervise-command.ts')).superviseCommand,

@@ -8,6 +8,7 @@ import { checkNodes } from './checks/nodes.ts';
 import { checkPodCreation } from './checks/pod-creation.ts';
 import { checkPods } from './checks/pods.ts';
 import { checkRisks } from './checks/risks.ts';
+import { checkVolumeUsage } from './checks/volume-usage.ts';
 import { checkWorkloads } from './checks/workloads.ts';
 import { ClusterView, append } from './cluster-view.ts';
 import { keyOf, refOf, type AffectedObject, type Fault, type Finding, type ObjectRef } from './finding.ts';
@@ -38,6 +39,7 @@ const checks = [
   checkDeletions,
   checkBudgets,
   checkIsolation,
+  checkVolumeUsage,
   checkRisks,
   checkProgress,
 ];

@@ -1,11 +1,13 @@
 import type { Pod } from '@wherry/api';
 import { claimKeysOfPod, getCondition, isPodActive } from '@wherry/api/pod-logic';
+import { isSimulatedNode, readNodeFolders, usedVolumesOf } from '@wherry/api/volume-usage';
 import { nameSelector, type KubeObject } from '@wherry/apimachinery';
 import { missingConfiguration } from './checks/configuration.ts';
 import { crashedContainers } from './checks/crashes.ts';
 import { remainingResources } from './checks/deletions.ts';
 import { extensionNamespaces } from './network/extensions.ts';
 import { containersOf } from './checks/pod-state.ts';
+import { nodesWithClaims } from './checks/volume-usage.ts';
 import { ClusterView } from './cluster-view.ts';
 import { keyOf } from './finding.ts';
 import { certificatesOf, gatewayGroup, gatewaysOf, servicesOf } from './gateway-api.ts';
@@ -35,7 +37,7 @@ export interface ReadOptions {
   readonly withRoles?: boolean | undefined;
   /** Objects of other kinds that should be checked too. */
   readonly objects?: readonly KubeObject[] | undefined;
-  /** Whether to read also the logs of containers that are ready, other Services, and all names of configuration. */
+  /** Whether to read also logs of ready containers, other Services, all names of configuration, and the usage of volumes. */
   readonly isThorough?: boolean | undefined;
   /** Custom resources whose readiness should be examined. */
   readonly customResources?: readonly { group: string; version: string; plural: string }[] | undefined;
@@ -77,6 +79,7 @@ export async function readSnapshot(get: Get, options: ReadOptions): Promise<Snap
     reader.readConfiguration(view),
     reader.readAllPods(view),
     reader.readRemaining(view, namespace),
+    isThorough && reader.readVolumeUsage(view),
   ]);
   if (isThorough && namespace !== undefined) await reader.readServers(view, namespace);
   if (isThorough) await reader.listIfAllowed(['ConfigMap', 'Secret'], namespace, onlyMetadata);
@@ -102,6 +105,7 @@ class SnapshotReader {
       allServices: undefined as Snapshot['allServices'],
       volumes: undefined as Snapshot['volumes'],
       customObjects: [] as KubeObject[],
+      usedVolumes: undefined as Snapshot['usedVolumes'],
       skipped: [] as string[],
     };
   }
@@ -174,6 +178,21 @@ class SnapshotReader {
     this.snapshot.customObjects = lists.flatMap((items) => items ?? []);
     const unread = resources.filter((_, index) => lists[index] === undefined).map(({ plural }) => plural);
     if (unread.length > 0) this.snapshot.skipped.push(listNames(unread));
+  }
+
+  async readVolumeUsage(view: ClusterView): Promise<void> {
+    const hasVolumes = view.list('PersistentVolumeClaim').some(({ status }) => status?.phase === 'Bound');
+    // Simulated nodes have no disks.
+    if (!hasVolumes || view.list('Node').every(isSimulatedNode)) return;
+    const volumes = (await this.#listAll('/api/v1/persistentvolumes')) as Snapshot['volumes'];
+    if (volumes === undefined) {
+      this.snapshot.skipped.push('the usage of volumes');
+      return;
+    }
+    const { folders, unread } = await readNodeFolders(nodesWithClaims(view, volumes), this.#get);
+    this.snapshot.usedVolumes = usedVolumesOf(volumes, folders);
+    if (unread.length > 0)
+      this.snapshot.skipped.push(`the usage of volumes on ${listNames(unread.map(({ node }) => node))}`);
   }
 
   /** Reads the objects of Gateway API if the cluster has it, and the objects of other namespaces that they name. */

@@ -1,4 +1,5 @@
 import type * as api from '@wherry/api';
+import type { UsedVolume } from '@wherry/api/volume-usage';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Gateway, GatewayClass, ReferenceGrant, Route } from './gateway-api.ts';
 
@@ -58,6 +59,8 @@ export interface Snapshot {
   readonly volumes?: readonly api.PersistentVolume[] | undefined;
   /** Custom resources, of which only the readiness is examined. */
   readonly customObjects?: readonly KubeObject[] | undefined;
+  /** The volumes of bound claims that a kubelet has measured. Only a thorough snapshot has them. */
+  readonly usedVolumes?: readonly UsedVolume[] | undefined;
   /** Parts that were not read because of a limit or an error, in words. */
   readonly skipped?: readonly string[];
   /** Last lines of the logs of containers, by `logKey`. */

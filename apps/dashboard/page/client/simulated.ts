@@ -1,10 +1,8 @@
 import type { Node, Pod } from '@wherry/api';
 
-const prefix = 'simulated://';
+export { isSimulatedNode } from '@wherry/api/volume-usage';
 
-export function isSimulatedNode({ status }: Node): boolean {
-  return status?.nodeInfo?.containerRuntimeVersion?.startsWith(prefix) === true;
-}
+const prefix = 'simulated://';
 
 export function isSimulatedPod({ status }: Pod): boolean {
   return (status?.containerStatuses ?? []).some(({ containerID }) => containerID?.startsWith(prefix) === true);

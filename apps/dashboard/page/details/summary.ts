@@ -11,6 +11,7 @@ import { Events } from './events.ts';
 import { Labels } from './labels.ts';
 import { RelatedObjects } from './related-objects.ts';
 import { SectionTable } from './section-table.ts';
+import { VolumeUsage } from './volume-usage.ts';
 
 /** Length of a value above which it gets a whole row. */
 const longFact = 40;
@@ -29,6 +30,7 @@ export function Summary({ object }: { readonly object: KubeObject }): VNode {
       <${Data} object=${object} />
       ${sections.map((section) => html`<${SectionTable} key=${section.title} ...${section} />`)}
       ${object.kind === 'Node' && object.apiVersion === 'v1' && html`<${AllocatedResources} node=${object} />`}
+      <${VolumeUsage} object=${object} />
       <${Conditions} object=${object} />
       <${Events} object=${object} />
     </div>

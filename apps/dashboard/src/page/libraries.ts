@@ -35,6 +35,7 @@ const thirdParty = {
 const ownPackages = {
   '@wherry/api/pod-logic': '/packages/api/src/logic/pod-logic.ts',
   '@wherry/api/rbac': '/packages/api/src/logic/rbac.ts',
+  '@wherry/api/volume-usage': '/packages/api/src/logic/volume-usage.ts',
   '@wherry/apimachinery': '/packages/apimachinery/src/index.ts',
   '@wherry/apimachinery/metadata-fields': '/packages/apimachinery/src/metadata-fields.ts',
   '@wherry/basics/compare': '/packages/basics/src/compare.ts',

@@ -3,7 +3,7 @@ import { Gauge, type Registry } from '@wherry/daemon/metrics';
 import type { StatsSources } from '../stats/stats-sources.ts';
 import { readClaimStats, type VolumeStats } from '../stats/volume-stats.ts';
 
-const values: Readonly<Record<string, readonly [help: string, value: (stats: VolumeStats) => number]>> = {
+const values: Readonly<Record<string, readonly [help: string, value: (stats: VolumeStats) => number | undefined]>> = {
   capacity_bytes: ['Capacity in bytes of the volume', ({ filesystem }) => filesystem.capacityBytes],
   available_bytes: ['Number of available bytes in the volume', ({ filesystem }) => filesystem.availableBytes],
   used_bytes: ['Number of used bytes in the volume', ({ usedBytes }) => usedBytes],
@@ -30,8 +30,10 @@ export function registerVolumeMetrics(registry: Registry, parts: StatsSources, p
       async collect() {
         const found = await measure();
         this.reset();
-        for (const [namespace, stats] of found)
-          this.set({ namespace, persistentvolumeclaim: stats.claim ?? '' }, value(stats));
+        for (const [namespace, stats] of found) {
+          const amount = value(stats);
+          if (amount !== undefined) this.set({ namespace, persistentvolumeclaim: stats.claim ?? '' }, amount);
+        }
       },
     });
   }

@@ -1,3 +1,4 @@
+import { volumeFoldersPath } from '@wherry/api';
 import type { Health } from '@wherry/daemon';
 import type { Logger } from '../logger.ts';
 import type { KubeletOptions } from '../options.ts';
@@ -6,6 +7,8 @@ import { SummaryReader } from '../stats/full-summary.ts';
 import { readCadvisorMetrics } from '../stats/read-cadvisor.ts';
 import { resourceMetrics } from '../stats/resource-metrics.ts';
 import { readResourceSummary, type ResourceSummary } from '../stats/summary.ts';
+import { readVolumeFolders } from '../stats/volume-folders.ts';
+import { VolumeRecords } from '../volumes/disk/volume-records.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import { configz } from './configz.ts';
 
@@ -65,6 +68,10 @@ export class MonitoringEndpoints {
         return json(
           isShort ? await readResourceSummary(parts, manager.pods) : await this.#summaries.read(manager.pods),
         );
+      }
+      case volumeFoldersPath: {
+        const records = await new VolumeRecords(parts.rootDir).list(parts.log);
+        return json(await readVolumeFolders(parts, records, manager.pods));
       }
       case '/configz':
         return json(configz(configuration, parts.runtime.info));

@@ -22,6 +22,7 @@ import type { ContainerRuntime } from '../runtime/container-runtime.ts';
 import { PodLogLinks } from '../runtime/pod-logs.ts';
 import { MirrorPods } from '../static-pods/mirror-pods.ts';
 import { DiskUsage } from '../stats/disk-usage.ts';
+import { FolderMeter } from '../stats/folder-meter.ts';
 import { CsiPlugin } from '../volumes/csi-plugin.ts';
 import { ClaimResolver } from '../volumes/objects/claim-resolver.ts';
 import { ConfigObjectManager } from '../volumes/objects/config-objects.ts';
@@ -95,6 +96,7 @@ export async function createPodManager(
     probeMetrics,
     prober: createProber(runtime, recorder, probeMetrics, (uid) => manager.wake(uid)),
     disk: new DiskUsage(runtime, now),
+    folders: new FolderMeter(log, signal),
     statuses: new StatusWriter(client, log),
     recorder,
     log,

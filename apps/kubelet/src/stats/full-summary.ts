@@ -18,7 +18,7 @@ import type {
   SummaryUsage,
   VolumeUsage,
 } from './summary-types.ts';
-import { readVolumeStats } from './volume-stats.ts';
+import { readClaimStats, readVolumeStats } from './volume-stats.ts';
 
 /**
  * Creates the response of /stats/summary. It keeps the previous measurement, to compute the average CPU usage since
@@ -34,6 +34,8 @@ export class SummaryReader {
 
   async read(pods: readonly Pod[]): Promise<StatsSummary> {
     const { rootDir, runtime, now } = this.#parts;
+    // This fills the caches for all pods at once, so that the delays of slow volumes do not add up below.
+    await Promise.all(pods.map((pod) => readClaimStats(this.#parts, pod)));
     const nowMs = now();
     const [nodeFs, imageFs] = await Promise.all([readFilesystem(rootDir), readFilesystem(runtime.info.imageFsPath)]);
     const layers = await this.#parts.disk.writableLayers();
@@ -129,7 +131,7 @@ export class SummaryReader {
       if (usage === undefined) return [];
       if (claim === undefined) return { ...usage, name };
       const inodesUsed = filesystem.inodes - filesystem.inodesFree;
-      return { ...usage, inodesUsed, name, pvcRef: { name: claim, namespace } };
+      return { ...usage, usedBytes, inodesUsed, name, pvcRef: { name: claim, namespace } };
     });
   }
 }
@@ -217,6 +219,6 @@ function ephemeralBytes(pod: Pod, containers: readonly ContainerSummary[], volum
   const ofContainers = containers.map(({ rootfs, logs }) => (rootfs?.usedBytes ?? 0) + (logs?.usedBytes ?? 0));
   const emptyDirs = (pod.spec.volumes ?? []).filter(({ emptyDir }) => emptyDir && emptyDir.medium !== 'Memory');
   const names = new Set(emptyDirs.map(({ name }) => name));
-  const ofVolumes = volumes.filter(({ name }) => names.has(name)).map(({ usedBytes }) => usedBytes);
+  const ofVolumes = volumes.filter(({ name }) => names.has(name)).map(({ usedBytes }) => usedBytes ?? 0);
   return [...ofContainers, ...ofVolumes].reduce((total, bytes) => total + bytes, 0);
 }

@@ -31,7 +31,9 @@ export interface ContainerSummary extends SummaryUsage {
   readonly logs: FsUsage | undefined;
 }
 
-export interface VolumeUsage extends FsUsage {
+export interface VolumeUsage extends Omit<FsUsage, 'usedBytes'> {
+  /** Undefined until the files of a large volume have been counted. */
+  readonly usedBytes: number | undefined;
   readonly name: string;
   readonly pvcRef?: { readonly name: string; readonly namespace: string } | undefined;
 }

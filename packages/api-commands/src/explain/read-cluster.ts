@@ -2,7 +2,7 @@ import type { Invocation } from '@wherry/command-line';
 import { readSnapshot, type ReadOptions, type Snapshot } from '@wherry/diagnosis';
 
 /** A node that does not answer must not hold up the diagnosis. */
-const logTimeoutMs = 10_000;
+const nodeTimeoutMs = 10_000;
 
 /** Reads what a diagnosis needs, with the connection of a command. */
 export async function readCluster(
@@ -16,7 +16,7 @@ export async function readCluster(
       method: 'GET',
       path,
       accept,
-      timeoutMs: path.includes('/log?') ? logTimeoutMs : session.timeoutMs,
+      timeoutMs: path.includes('/log?') || path.includes('/proxy/stats/') ? nodeTimeoutMs : session.timeoutMs,
       signal: io.signal,
     });
   // The ages of objects refer to the cluster's clock, which may differ from that of a laptop.

@@ -1,4 +1,7 @@
-/** The kubelet's path that returns a `VolumeFolder` for each folder of a provisioned volume on its node. */
+/**
+ * The kubelet's path that returns a `VolumeFolder` for each folder of a local-path volume on its node, and for each
+ * other PersistentVolume that is mounted there and can be measured.
+ */
 export const volumeFoldersPath = '/stats/volumes';
 
 /**
@@ -19,6 +22,12 @@ export interface VolumeFolder {
   readonly isMissing: boolean;
   /** Undefined until the folder has been measured. */
   readonly usedBytes?: number | undefined;
+  /** The time at which the files were counted. Without it, `usedBytes` is that of the volume's whole file system. */
+  readonly countTime?: string | undefined;
+  /** The size of the disk, or the enforced size of the volume. */
+  readonly capacityBytes?: number | undefined;
+  /** The space that pods can still fill. */
+  readonly availableBytes?: number | undefined;
   /** The free space of the folder's disk. */
   readonly freeBytes?: number | undefined;
 }

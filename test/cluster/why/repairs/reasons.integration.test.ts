@@ -14,6 +14,8 @@ const repairTests: Record<Reason, string> = {
   ...testedIn('../every-workload.test.ts', podFaults),
   ...testedIn('faults.test.ts', { ...objectFaults, ...hostFaults, ...gatewayFaults }),
   NoMetricsServer: '../real/add-ons.test.ts',
+  VolumeOverRequest: '../real/volume-usage.test.ts',
+  VolumeAlmostFull: '../real/volume-usage.test.ts',
   EarlierFailure: 'has no repair',
   NotReadyYet: 'has no repair',
 };

@@ -163,7 +163,15 @@ export const clusterCommands: readonly CommandEntry[] = [
 ].map((entry) => ({ ...entry, group: 'Cluster Commands', defaultKubeconfig }));
 
 /** All commands of the program. */
-export const wherryCommands: readonly CommandEntry[] = [...withHistory(kubectlCommands), ...clusterCommands];
+export const wherryCommands: readonly CommandEntry[] = [
+  ...withHistory(kubectlCommands).map(withVolumeMoves),
+  ...clusterCommands,
+];
+
+function withVolumeMoves(entry: CommandEntry): CommandEntry {
+  if (entry.name !== 'drain') return entry;
+  return { ...entry, load: async () => (await import('./commands/volume/drain-command.ts')).drainCommand };
+}
 
 async function defaultKubeconfig(env: Io['env']): Promise<string> {
   return (await import('./host/kubeconfigs/default-kubeconfig.ts')).defaultKubeconfig(env);

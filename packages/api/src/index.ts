@@ -64,6 +64,8 @@ export { localPath, volumeRecordsFolder, type VolumeRecord } from './logic/local
 export * from './logic/shared-volumes.ts';
 export * from './logic/volume-backup.ts';
 export * from './logic/volume-folders.ts';
+export * from './logic/volume-move.ts';
+export * from './logic/volume-nodes.ts';
 export * from './logic/volume-size-limit.ts';
 export {
   canRestartAllContainers,

@@ -4,9 +4,14 @@ const mebibyte = 2 ** 20;
 
 export class DiskTooFullError extends Error {}
 
+/** Returns the space that a copy leaves free on a disk: 256 MiB, or 5 % of a small disk. */
+export function minFreeBytes(capacityBytes: number): number {
+  return Math.min(256 * mebibyte, capacityBytes / 20);
+}
+
 /**
- * Passes on chunks that the caller writes to the disk of a folder, and throws before they fill it. 256 MiB stay free,
- * or 5 % of a small disk, in addition to `reservedBytes`. Each chunk is checked, because other programs write too.
+ * Passes on chunks that the caller writes to the disk of a folder, and throws before they fill it. `minFreeBytes`
+ * stay free, in addition to `reservedBytes`. Each chunk is checked, because other programs write too.
  */
 export async function* leavingFreeSpace(
   folder: string,
@@ -15,7 +20,7 @@ export async function* leavingFreeSpace(
 ): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) {
     const { bsize, blocks, bavail } = statfsSync(folder);
-    const minBytes = reservedBytes + Math.min(256 * mebibyte, (blocks * bsize) / 20);
+    const minBytes = reservedBytes + minFreeBytes(blocks * bsize);
     // Some network file systems report no size.
     if (blocks > 0 && bavail * bsize - chunk.length < minBytes)
       throw new DiskTooFullError(

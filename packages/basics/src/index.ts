@@ -27,3 +27,4 @@ export * from './tmpfs-noswap.ts';
 export * from './tracing-hook.ts';
 export { checkServerIdentity, trustAnchors, type TrustAnchors } from './trust-anchors.ts';
 export * from './varint.ts';
+export { isMountedAnywhere } from './mounted-anywhere.ts';

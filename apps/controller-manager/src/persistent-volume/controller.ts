@@ -5,6 +5,7 @@ import {
   persistentVolumeClaims,
   persistentVolumes,
   pods,
+  replacementRecordName,
   storageClasses,
   storageClassOf,
   type PersistentVolume,
@@ -47,12 +48,15 @@ export function volumeBinder(): Controller<ClaimView | VolumeView> {
   };
 }
 
-async function claimView(claim: PersistentVolumeClaim, cache: Cache, live: LiveReader): Promise<ClaimView> {
+async function claimView(claim: PersistentVolumeClaim, cache: Cache, live: LiveReader): Promise<ClaimView | undefined> {
   const { volumeName } = claim.spec;
   if (volumeName) {
     // The apiserver is asked, because an outdated cache must not set the phase of a claim to Lost.
     const volume =
       cache.get(persistentVolumes, volumeName) ?? (await live.get(persistentVolumes, undefined, volumeName));
+    // A volume that moves to another node is missing for a moment.
+    if (volume === undefined && (await live.get(persistentVolumes, undefined, replacementRecordName(volumeName))))
+      return undefined;
     return { claim, volumes: volume === undefined ? [] : [volume], waitingPods: [] };
   }
   const className = storageClassOf(claim);

@@ -69,6 +69,12 @@ export function parseThresholds(options: ThresholdOptions): EvictionThreshold[] 
   return found.sort((a, b) => order.indexOf(a.signal) - order.indexOf(b.signal));
 }
 
+/** Returns a function that computes the free bytes below which pods are evicted, from the size of the node's disk. */
+export function diskThreshold(options: ThresholdOptions): (capacity: number) => number {
+  const thresholds = parseThresholds(options).filter(({ signal }) => signal.endsWith('fs.available'));
+  return (capacity) => Math.max(0, ...thresholds.map(({ amount }) => absoluteAmount(amount, { capacity })));
+}
+
 /** Converts an amount to a number of bytes, inodes or processes. */
 export function absoluteAmount(amount: ThresholdAmount, { capacity }: Pick<ResourceAmounts, 'capacity'>): number {
   return 'value' in amount ? amount.value : Math.floor(amount.fraction * capacity);

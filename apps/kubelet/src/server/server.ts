@@ -21,6 +21,7 @@ import { createChannelSession } from './remote-session.ts';
 import { runningPods } from './running-pods.ts';
 import { serveSession } from './session-status.ts';
 import { Upgrader } from './upgrade.ts';
+import { serveVolumeTask } from './volume-tasks.ts';
 
 export interface KubeletServerOptions extends MonitoringOptions {
   readonly host: string;
@@ -130,6 +131,7 @@ export class KubeletServer {
       const stream = { upgrader: this.#upgrader, request, socket, head, query, onError };
       if (pathname.startsWith('/portForward/')) servePortForward(stream, this.#forwardedPod(pathname));
       else if (pathname === '/images/load') this.#loadImages(stream);
+      else if (pathname.startsWith('/volumes/')) await serveVolumeTask(stream, pathname, this.#options.parts.mover);
       else this.#execOrAttach(stream);
     } catch (error) {
       if (!(error instanceof HttpError) || error.code === 500) warn(error);

@@ -23,6 +23,8 @@ import { PodLogLinks } from '../runtime/pod-logs.ts';
 import { MirrorPods } from '../static-pods/mirror-pods.ts';
 import { DiskUsage } from '../stats/disk-usage.ts';
 import { CsiPlugin } from '../volumes/csi-plugin.ts';
+import { diskThreshold } from '../eviction/thresholds.ts';
+import { VolumeMover } from '../volumes/move/volume-mover.ts';
 import { ClaimResolver } from '../volumes/objects/claim-resolver.ts';
 import { ConfigObjectManager } from '../volumes/objects/config-objects.ts';
 import { ServiceAccountTokens } from '../volumes/objects/tokens.ts';
@@ -91,6 +93,7 @@ export async function createPodManager(
     objects: new ConfigObjectManager(client, log, (uid) => manager.refreshVolumes(uid)),
     tokens: new ServiceAccountTokens(client, log, (uid) => manager.refreshVolumes(uid), now),
     claims: new ClaimResolver(client),
+    mover: new VolumeMover({ client, log, nodeName, rootDir: options.rootDir, evictionBytes: diskThreshold(options) }),
     devices: await openDevices({ flags: options, log, signal }, local.host.info.bootID, () => manager, changed),
     probeMetrics,
     prober: createProber(runtime, recorder, probeMetrics, (uid) => manager.wake(uid)),

@@ -135,6 +135,13 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
   }
   const ownNode = createNodeInformer(context, client, observer, nodeName, changed);
   ownNode.addHandler({ onAdd: (own) => csi.followNode(own), onUpdate: (_, own) => csi.followNode(own) });
+  ownNode.addHandler({
+    onAdd: () => void parts.mover.setStaleFoldersAside(signal),
+    onUpdate: (before, own) => {
+      // A node that was cut off loses its taints when it returns.
+      if (!deepEqual(before.spec.taints, own.spec.taints)) void parts.mover.setStaleFoldersAside(signal);
+    },
+  });
   const lease = { name: nodeName, uid: () => node.metadata.uid ?? '' };
   const pluginHandlers = new Map<string, PluginHandler>([
     ['CSIPlugin', (...plugin) => csi.register(...plugin)],

@@ -12,6 +12,7 @@ import type { ProbeMetrics } from '../probes/probe-metrics.ts';
 import type { Prober } from '../probes/prober.ts';
 import type { ImageService } from '../runtime/image-service.ts';
 import type { StatsSources } from '../stats/stats-sources.ts';
+import type { VolumeMover } from '../volumes/move/volume-mover.ts';
 import type { ClaimResolver } from '../volumes/objects/claim-resolver.ts';
 import type { ConfigObjectManager } from '../volumes/objects/config-objects.ts';
 import type { ServiceAccountTokens } from '../volumes/objects/tokens.ts';
@@ -28,6 +29,7 @@ export interface KubeletComponents extends StatsSources {
   readonly objects: ConfigObjectManager;
   readonly tokens: ServiceAccountTokens;
   readonly claims: ClaimResolver;
+  readonly mover: VolumeMover;
   readonly devices: DeviceManager;
   readonly prober: Prober;
   readonly probeMetrics: ProbeMetrics;

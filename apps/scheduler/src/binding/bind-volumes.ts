@@ -1,6 +1,7 @@
 import { isConflict, type KubeObject } from '@wherry/apimachinery';
 import {
   isClaimFullyBound,
+  nodeReachesVolume,
   persistentVolumeClaims,
   persistentVolumes,
   volumeAnnotations,
@@ -9,7 +10,7 @@ import {
   type PersistentVolumeClaim,
 } from '@wherry/api';
 import { keyOf, type Clock, type RestClient } from '@wherry/client';
-import { reaches, type VolumeStorage, type VolumeAssignments } from '../plugins/volume-binding.ts';
+import type { VolumeStorage, VolumeAssignments } from '../plugins/volume-binding.ts';
 
 /** The cached claims and volumes, with a notification after each change. */
 export interface WatchedVolumeStorage extends Pick<VolumeStorage, 'claim' | 'volume'> {
@@ -63,7 +64,7 @@ function isUsableOn(node: Node, claim: PersistentVolumeClaim | undefined, storag
   const volume =
     claim !== undefined && isClaimFullyBound(claim) ? storage.volume(claim.spec.volumeName ?? '') : undefined;
   if (volume === undefined) return false;
-  if (reaches(node, volume)) return true;
+  if (nodeReachesVolume(node, volume)) return true;
   const problem = `pv "${volume.metadata.name}" node affinity doesn't match node "${node.metadata.name}"`;
   throw new Error(`binding volumes: ${problem}: no matching NodeSelectorTerms`);
 }

@@ -3,6 +3,7 @@ import {
   volumeClaimNameOf,
   ephemeralClaimOwnerError,
   isClaimFullyBound,
+  isHeldByMove,
   storageClassOf,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -41,6 +42,8 @@ export function podClaimsOf(pod: Pod, storage: ClaimLister): PodClaims | string 
     if (claim.status?.phase === 'Lost')
       return `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${volumeName ?? ''}"`;
     if (claim.metadata.deletionTimestamp !== undefined) return `persistentvolumeclaim "${name}" is being deleted`;
+    const volume = storage.volume(volumeName ?? '');
+    if (volume !== undefined && isHeldByMove(volume)) return `persistentvolumeclaim "${name}" is being moved`;
     const foreign = ephemeral ? ephemeralClaimOwnerError(pod, claim) : undefined;
     if (foreign !== undefined) return foreign;
     const { volumeBindingMode } = storage.storageClass(storageClassOf(claim)) ?? {};

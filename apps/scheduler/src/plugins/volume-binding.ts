@@ -1,8 +1,9 @@
 import { compareQuantities } from '@wherry/apimachinery';
 import {
+  allowsTopologyOf,
   bindVolumeToClaim,
   findMatchingVolume,
-  matchesNodeSelectorTerm,
+  nodeReachesVolume,
   storageClassOf,
   volumeAnnotations,
   type CSIStorageCapacity,
@@ -10,7 +11,6 @@ import {
   type PersistentVolume,
   type PersistentVolumeClaim,
   type StorageClass,
-  type TopologySelectorTerm,
 } from '@wherry/api';
 import { keyOf } from '@wherry/client';
 import { createStateKey } from '../framework/cycle-state.ts';
@@ -126,7 +126,7 @@ function assignVolumes(
   for (const claim of claims.bound) {
     const volume = storage.volume(claim.spec.volumeName ?? '');
     if (volume === undefined) return volumeGone;
-    if (!reaches(node, volume)) return otherNode;
+    if (!nodeReachesVolume(node, volume)) return otherNode;
   }
   const bind: { claim: PersistentVolumeClaim; volume: PersistentVolume }[] = [];
   const provision: PersistentVolumeClaim[] = [];
@@ -137,7 +137,8 @@ function assignVolumes(
       .volumesOf(storageClassOf(claim))
       .map((volume) => assumed.volumes.get(volume.metadata.name) ?? volume)
       .filter((volume) => !bind.some((other) => other.volume.metadata.name === volume.metadata.name));
-    const volume = selected === undefined ? findMatchingVolume(claim, free, (one) => reaches(node, one)) : undefined;
+    const volume =
+      selected === undefined ? findMatchingVolume(claim, free, (one) => nodeReachesVolume(node, one)) : undefined;
     if (volume !== undefined) {
       bind.push({ claim, volume: bindVolumeToClaim(volume, claim) });
       continue;
@@ -165,18 +166,9 @@ function hasCapacity(
     );
 }
 
-export function reaches(node: Node, { spec }: PersistentVolume): boolean {
-  const required = spec.nodeAffinity?.required;
-  return required === undefined || required.nodeSelectorTerms.some((term) => matchesNodeSelectorTerm(term, node));
-}
-
 /** Whether a provisioner can create volumes of the class for the node. */
-function canProvision(storageClass: StorageClass, { metadata }: Node): boolean {
-  if (storageClass.provisioner === 'kubernetes.io/no-provisioner') return false;
-  const terms = storageClass.allowedTopologies ?? [];
-  const holds = ({ matchLabelExpressions = [] }: TopologySelectorTerm): boolean =>
-    matchLabelExpressions.every(({ key, values }) => values.includes(metadata.labels?.[key] ?? ''));
-  return terms.length === 0 || terms.some(holds);
+function canProvision(storageClass: StorageClass, node: Node): boolean {
+  return storageClass.provisioner !== 'kubernetes.io/no-provisioner' && allowsTopologyOf(storageClass, node);
 }
 
 function reject(...reasons: readonly string[]): PodRejection {

@@ -1,5 +1,5 @@
 import type { Node, Pod, PodDisruptionBudget } from '@wherry/api';
-import type { NamespaceLabels } from './affinity-terms.ts';
+import type { NamespaceLabels } from '@wherry/api/affinity-terms';
 import { NodeInfo } from './node-info.ts';
 import { Nominations } from './nominations.ts';
 import { PlacedPods } from './placed-pods.ts';

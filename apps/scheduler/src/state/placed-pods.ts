@@ -1,5 +1,5 @@
 import { matchesLabelRequirements, type LabelRequirement, type Labels } from '@wherry/apimachinery';
-import type { PodAffinityTerms } from './affinity-terms.ts';
+import type { PodAffinityTerms } from '@wherry/api/affinity-terms';
 import type { NodeInfo } from './node-info.ts';
 import type { PodInfo } from './pod-info.ts';
 

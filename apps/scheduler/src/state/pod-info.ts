@@ -6,7 +6,7 @@ import {
   type Pod,
   type PodResources,
 } from '@wherry/api';
-import { podAffinityTerms, type PodAffinityTerms } from './affinity-terms.ts';
+import { podAffinityTerms, type PodAffinityTerms } from '@wherry/api/affinity-terms';
 
 /** A host port that a pod requests. */
 export interface HostPort {

@@ -1,13 +1,22 @@
+import type { Io } from '@wherry/command-line';
+
+const updateEveryMs = 10_000;
+
 /** Prints one line for each step of a command, with its duration. */
 export class Progress {
-  readonly #out: NodeJS.WriteStream;
-  constructor(out: NodeJS.WriteStream = process.stderr) {
+  readonly #out: Io['stdout'];
+  #title = '';
+  #printedAtMs = 0;
+
+  constructor(out: Io['stdout'] = process.stderr) {
     this.#out = out;
   }
 
   /** Runs a step. If `work` returns a text, it is printed after the title. */
   async step(title: string, work: () => Promise<string | void>): Promise<void> {
     const started = performance.now();
+    this.#title = title;
+    this.#printedAtMs = started;
     if (this.#out.isTTY) this.#out.write(`  ...  ${title}`);
     let prefix = 'FAIL ';
     let detail: string | void = undefined;
@@ -21,12 +30,32 @@ export class Progress {
     }
   }
 
+  /** Shows how far the running step is. Without a terminal, it prints a line every ten seconds. */
+  update(detail: string): void {
+    const line = `  ...  ${this.#title}: ${detail}`;
+    if (this.#out.isTTY) this.#out.write(`\r\x1b[2K${line.slice(0, (this.#out.columns ?? 80) - 1)}`);
+    else if (performance.now() - this.#printedAtMs >= updateEveryMs) {
+      this.#printedAtMs = performance.now();
+      this.#out.write(`${line}\n`);
+    }
+  }
+
+  /** Prints a fact between two steps. */
+  note(message: string): void {
+    this.#out.write(`  note ${message}\n`);
+  }
+
   /** Prints a problem that does not stop the command. */
   warn(message: string): void {
     // On a terminal, the line may hold the title of a running step.
     if (this.#out.isTTY) this.#out.write('\r\x1b[2K');
     this.#out.write(`  warn ${message}\n`);
   }
+}
+
+export function formatBytes(bytes: number): string {
+  if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} kB`;
+  return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(2)} GB`;
 }
 
 /** Lets a promise run in the background. Its error is thrown when the returned function is called. */

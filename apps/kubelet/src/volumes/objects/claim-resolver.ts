@@ -1,5 +1,7 @@
 import {
   ephemeralClaimOwnerError,
+  isHeldByMove,
+  staleNodesOf,
   volumeClaimNameOf,
   persistentVolumeClaims,
   persistentVolumes,
@@ -38,7 +40,9 @@ export class ClaimResolver {
         const claim = volumeClaimNameOf(pod, volume);
         if (claim === undefined || known.has(volume.name)) return;
         try {
-          known.set(volume.name, await this.#volumeOf(namespace, claim, volume.ephemeral && pod));
+          const claimed = await this.#volumeOf(namespace, claim, volume.ephemeral && pod);
+          checkNotMoved(claimed, pod.spec.nodeName ?? '');
+          known.set(volume.name, claimed);
           this.#known.set(uid, known);
         } catch (error) {
           const reason = error instanceof Error ? error.message : String(error);
@@ -80,6 +84,13 @@ export class ClaimResolver {
       throw new VolumeError(`failed to fetch PVC from API server: ${reason}`, { cause: error });
     }
   }
+}
+
+/** A move waits for the pods that have their volume already. No other pod may get it until the switch. */
+function checkNotMoved(volume: PersistentVolume, nodeName: string): void {
+  if (isHeldByMove(volume)) throw new VolumeError('the volume is being moved to another node');
+  if (staleNodesOf(volume).includes(nodeName))
+    throw new VolumeError('the volume is on another node, and its data on this node is outdated');
 }
 
 function boundVolumeName({ metadata, spec, status }: PersistentVolumeClaim): string {

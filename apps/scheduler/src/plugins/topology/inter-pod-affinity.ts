@@ -1,5 +1,5 @@
 import { matchesLabelRequirements } from '@wherry/apimachinery';
-import { coversNamespace, matchesAffinityTerm, type AffinityTerm } from '../../state/affinity-terms.ts';
+import { coversNamespace, matchesAffinityTerm, type AffinityTerm } from '@wherry/api/affinity-terms';
 import type { ClusterView } from '../../state/cluster-state.ts';
 import { createStateKey, type CycleState } from '../../framework/cycle-state.ts';
 import { TopologyDomainCounts } from './domain-counts.ts';

@@ -6,7 +6,7 @@ import {
   type TopologySpreadConstraint,
 } from '@wherry/api';
 import type { LabelRequirement } from '@wherry/apimachinery';
-import { podSelector } from '../../state/affinity-terms.ts';
+import { podSelector } from '@wherry/api/affinity-terms';
 
 export interface SpreadConstraint {
   readonly topologyKey: string;

@@ -1,8 +1,7 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, statSync, utimesSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
-import { isCovered, parseMountTable, readMountTable, writeFileAtomicallySync } from '@wherry/basics';
-import { unlessFailing } from '../expected-errors.ts';
+import { writeFileAtomicallySync } from '@wherry/basics';
 import type { ClusterPaths } from '../paths.ts';
 import { readJsonOrWarn } from './record-file.ts';
 
@@ -37,21 +36,6 @@ export function recordRestoredVolume(paths: ClusterPaths, volume: VolumeRecord, 
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   writeFileAtomicallySync(file, `${JSON.stringify(volume)}\n`);
   utimesSync(file, ordinal, ordinal);
-}
-
-/** Whether any container has mounted a directory or a part of it. The path must contain no links. */
-export function isMountedAnywhere(path: string): boolean {
-  const table = readMountTable();
-  const disk = table.find((mount) => path.startsWith(join(mount.path, '/')) && !isCovered(mount, table))!;
-  const onDisk = join(disk.root, relative(disk.path, path), '/');
-  const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
-  return pids.some((pid) => {
-    // The process may have ended.
-    const text = unlessFailing(['ENOENT', 'ESRCH', 'EINVAL'], () => readFileSync(`/proc/${pid}/mountinfo`, 'utf8'));
-    return parseMountTable(text ?? '').some(
-      ({ device, root }) => device === disk.device && `${root}/`.startsWith(onDisk),
-    );
-  });
 }
 
 export function describeVolume({ path, claim }: VolumeRecord): string {

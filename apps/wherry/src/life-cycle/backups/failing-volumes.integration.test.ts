@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { checkBackups } from '../../checks/cluster/check-backups.ts';
 import { packBackup, verifyBackup, volumeEntry } from '../../store/backups/archive.ts';
-import { packVolume } from '../../store/backups/volume-tar.ts';
+import { packVolume } from '@wherry/basics/volume-tar';
 import { writePrivateFile } from '../../store/read-store.ts';
 import { HostWithVolumes } from '../../testing/host-with-volumes.ts';
 import { restoreMissingVolumes, restoreVolumes } from './restore-volumes.ts';

@@ -6,7 +6,7 @@ import { describeVolume, volumeRecordPath } from '../../host/files/local-volumes
 import type { ClusterPaths } from '../../host/paths.ts';
 import type { OmittedVolume } from '../../store/backups/archive.ts';
 import type { VolumeSelection } from '../../store/backups/make-backup.ts';
-import { UnreadableVolumeError } from '../../store/backups/volume-tar.ts';
+import { UnreadableVolumeError } from '@wherry/basics/volume-tar';
 
 const measureTimeoutMs = 3_600_000;
 const maxNamedVolumes = 5;

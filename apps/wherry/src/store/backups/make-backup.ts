@@ -27,7 +27,7 @@ import {
   type BackupEntry,
 } from './archive.ts';
 import { startsLikeBackup } from './backup-head.ts';
-import { packVolume } from './volume-tar.ts';
+import { packVolume } from '@wherry/basics/volume-tar';
 
 const maxFileBytes = 4 * 1024 * 1024;
 /** Links to folders are followed, so the depth needs a limit. */

@@ -27,7 +27,7 @@ import {
 import { requireResource, listTargets } from '../../resources/select.ts';
 import { fieldAt } from '../../resources/unstructured.ts';
 import { dryRunFlag, parseDryRun, dryRunSuffixes, type DryRun } from '../../resources/write-options.ts';
-import { planDrain } from './drain-plan.ts';
+import { planDrain, type DrainPlan } from './drain-plan.ts';
 
 const nodeFlags = {
   ...dryRunFlag,
@@ -103,7 +103,7 @@ function cordonCommand(name: 'cordon' | 'uncordon', summary: string): CommandSpe
 export const cordon = cordonCommand('cordon', 'Mark node as unschedulable');
 export const uncordon = cordonCommand('uncordon', 'Mark node as schedulable');
 
-const drainFlags = {
+export const drainFlags = {
   ...nodeFlags,
   'chunk-size': int('Return large lists in chunks rather than all at once. Pass 0 to disable.', 500),
   'delete-emptydir-data': bool(
@@ -126,38 +126,44 @@ export const drain = defineCommand({
   summary: 'Drain node in preparation for maintenance',
   usage: 'NODE',
   flags: drainFlags,
-  run: async (invocation) => {
-    const { flags } = invocation;
-    const dryRun = parseDryRun(flags['dry-run']);
-    const infos = await findNodes(invocation);
-    for (const info of infos) await setUnschedulable(invocation, info, true, dryRun);
-    const failed: string[] = [];
-    const errors: unknown[] = [];
-    for (const info of infos) {
-      try {
-        await drainNode(invocation, info, dryRun);
-        invocation.out(`node/${info.name} drained${dryRunSuffixes[dryRun]}\n`);
-      } catch (error) {
-        const reason = (error as Error).message;
-        invocation.err(
-          `error: unable to drain node ${JSON.stringify(info.name)} due to error: ${reason}, continuing command...\n`,
-        );
-        failed.push(info.name);
-        errors.push(error);
-      }
-    }
-    if (failed.length > 0)
-      invocation.err(`There are pending nodes to be drained:\n${failed.map((n) => ` ${n}\n`).join('')}`);
-    if (errors.length === 0) return;
-    for (const error of errors) invocation.err(`${(error as Error).message}\n`);
-    throw new SilentExit(1);
-  },
+  run: (invocation) => runDrain(invocation),
 });
+
+/** Runs on a cordoned node that can be drained, with the pods that would be evicted. */
+type BeforeEvictions = (node: string, pods: readonly Pod[], isDryRun: boolean) => Promise<void>;
+
+export async function runDrain(invocation: Invocation<typeof drainFlags>, before?: BeforeEvictions): Promise<void> {
+  const { flags } = invocation;
+  const dryRun = parseDryRun(flags['dry-run']);
+  const infos = await findNodes(invocation);
+  for (const info of infos) await setUnschedulable(invocation, info, true, dryRun);
+  const failed: string[] = [];
+  const errors: unknown[] = [];
+  for (const info of infos) {
+    try {
+      if (before !== undefined) await before(info.name, (await readPlan(invocation, info)).evict, dryRun !== 'none');
+      await drainNode(invocation, info, dryRun);
+      invocation.out(`node/${info.name} drained${dryRunSuffixes[dryRun]}\n`);
+    } catch (error) {
+      const reason = (error as Error).message;
+      invocation.err(
+        `error: unable to drain node ${JSON.stringify(info.name)} due to error: ${reason}, continuing command...\n`,
+      );
+      failed.push(info.name);
+      errors.push(error);
+    }
+  }
+  if (failed.length > 0)
+    invocation.err(`There are pending nodes to be drained:\n${failed.map((n) => ` ${n}\n`).join('')}`);
+  if (errors.length === 0) return;
+  for (const error of errors) invocation.err(`${(error as Error).message}\n`);
+  throw new SilentExit(1);
+}
 
 const noLimitMs = 2 ** 31 - 1;
 
-async function drainNode(invocation: Invocation<typeof drainFlags>, node: ResourceInfo, dryRun: DryRun): Promise<void> {
-  const { session, flags } = invocation;
+/** @throws {CliError} if the node cannot be drained */
+async function readPlan({ session, flags }: Invocation<typeof drainFlags>, node: ResourceInfo): Promise<DrainPlan> {
   const pods = requireResource(await serverResources(session), 'pods');
   const found = (await listObjects(session, pods, {
     namespace: undefined,
@@ -177,6 +183,13 @@ async function drainNode(invocation: Invocation<typeof drainFlags>, node: Resour
   if (plan.refusals.length > 0) {
     throw new CliError(plan.refusals.length === 1 ? (plan.refusals[0] ?? '') : `[${plan.refusals.join(', ')}]`);
   }
+  return plan;
+}
+
+async function drainNode(invocation: Invocation<typeof drainFlags>, node: ResourceInfo, dryRun: DryRun): Promise<void> {
+  const { session, flags } = invocation;
+  const pods = requireResource(await serverResources(session), 'pods');
+  const plan = await readPlan(invocation, node);
   if (plan.warnings.length > 0) invocation.err(`Warning: ${plan.warnings.join('; ')}\n`);
   if (dryRun === 'client') {
     for (const pod of plan.evict)

@@ -68,12 +68,17 @@ export class NodeAuthorizer implements Authorizer {
       case '/namespaces':
         return clusterIdentity(asked);
       case '/nodes':
-        return ownNode(node, asked);
+        return asked.subresource === 'proxy' ? this.#otherKubelet(node, asked) : ownNode(node, asked);
       case '/pods':
         return this.#pods(node, asked);
       default:
         return undefined;
     }
+  }
+
+  /** Upstream lacks this rule. The target of a volume's move reads the data from the kubelet of the source. */
+  #otherKubelet(node: string, { verb, path }: AuthorizationAttributes): AuthorizationDecision {
+    return verb === 'create' && this.#graph.receivesVolumeAt(node, path) ? allowedWithoutReason : noOpinion;
   }
 
   #related(node: string, { resource, namespace, name }: AuthorizationAttributes): AuthorizationDecision {

@@ -1,4 +1,12 @@
-import type { PersistentVolume, Pod, VolumeAttachment } from '@wherry/api';
+import {
+  staleNodesOf,
+  volumeMoveOf,
+  volumeTaskPath,
+  type PersistentVolume,
+  type Pod,
+  type VolumeAttachment,
+  type VolumeMove,
+} from '@wherry/api';
 import { objectsReferencedByPod, referenceKey, secretsOfPersistentVolume } from './pod-references.ts';
 
 /** Estimated memory of one reference of a pod, with a long namespace. */
@@ -8,6 +16,8 @@ interface BoundVolume {
   /** The key of the bound PersistentVolumeClaim (see referenceKey). */
   readonly claim: string;
   readonly secrets: readonly string[];
+  readonly move: VolumeMove | undefined;
+  readonly staleNodes: readonly string[];
 }
 
 /**
@@ -53,7 +63,7 @@ export class NodeGraph {
     if (volume === undefined || claimRef === undefined) return;
     const claim = referenceKey('persistentvolumeclaims', claimRef.namespace ?? '', claimRef.name ?? '');
     const secrets = secretsOfPersistentVolume(volume);
-    this.#volumes.set(name, { claim, secrets });
+    this.#volumes.set(name, { claim, secrets, move: volumeMoveOf(volume), staleNodes: staleNodesOf(volume) });
     for (const secret of secrets) {
       const users = this.#volumesOfSecret.get(secret);
       if (users === undefined) this.#volumesOfSecret.set(secret, new Set([name]));
@@ -85,6 +95,7 @@ export class NodeGraph {
   /** Returns true if a pod on the node uses the object, directly or through a volume. */
   relates(node: string, resource: string, namespace: string, name: string): boolean {
     if (resource === 'volumeattachments') return this.#attachments.get(name) === node;
+    if (resource === 'persistentvolumes' && this.#hasCopy(node, name)) return true;
     const references = this.#byNode.get(node);
     if (references === undefined) return false;
     if (resource === 'persistentvolumes') return this.#usesVolume(references, name);
@@ -94,6 +105,19 @@ export class NodeGraph {
       if (this.#usesVolume(references, volume)) return true;
     }
     return false;
+  }
+
+  /** Returns true if a volume moves to the node, and the path leads to the task that sends its data. */
+  receivesVolumeAt(node: string, path: string): boolean {
+    const name = path.split('/').at(-2) ?? '';
+    const move = this.#volumes.get(name)?.move;
+    return move?.to === node && path === volumeTaskPath(move.from, name, 'send');
+  }
+
+  /** The nodes of a move must read its record, also if they have no pod with the volume. */
+  #hasCopy(node: string, name: string): boolean {
+    const { move, staleNodes = [] } = this.#volumes.get(name) ?? {};
+    return move?.from === node || move?.to === node || staleNodes.includes(node);
   }
 
   #usesVolume(references: ReadonlyMap<string, number>, name: string): boolean {

@@ -1,7 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
-import { type ProgramError, runProgram } from '@wherry/basics';
+import { type ProgramError, runProgram } from './run-program.ts';
 
 /*
  * GNU tar reads and writes the files of volumes, because Node can neither find holes nor open a file relative to a

@@ -6,7 +6,8 @@ import {
   type Labels,
   type LabelSelector,
 } from '@wherry/apimachinery';
-import type { Pod, PodAffinityTerm, WeightedPodAffinityTerm } from '@wherry/api';
+import type { Pod } from '../types/core/pod.ts';
+import type { PodAffinityTerm, WeightedPodAffinityTerm } from '../types/core/scheduling.ts';
 
 export interface AffinityTerm {
   readonly topologyKey: string;

@@ -1,0 +1,100 @@
+import { existsSync } from 'node:fs';
+import { mkdir, rename, rm } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { staleNodesOf, type PersistentVolume } from '@wherry/api';
+import { flushFolder, runProgram } from '@wherry/basics';
+import { mountsBelow } from '../disk/mounts.ts';
+import { applySizeLimit, removeSizeLimit } from '../disk/size-limit.ts';
+import { VolumeRecords } from '../disk/volume-records.ts';
+import type { MoverOptions } from './move-context.ts';
+
+export const diskTimeoutMs = 3_600_000;
+
+/**
+ * The folders of a moving volume on this node. Data gets the volume's path only when it is complete, and loses it when
+ * it is outdated. Each folder is recorded before it exists, and each method can be repeated after a crash.
+ */
+export class MoveFolders {
+  /** The folder that pods mount. */
+  readonly current: string;
+  /** On the target, the private folder around `copy`. */
+  readonly incoming: string;
+  readonly copy: string;
+  /** On the source, a folder for the checksums of the files. */
+  readonly outgoing: string;
+  readonly #volume: PersistentVolume;
+  readonly #options: MoverOptions;
+  readonly #records: VolumeRecords;
+
+  constructor(volume: PersistentVolume, options: MoverOptions) {
+    const path = volume.spec.hostPath?.path ?? '';
+    if (basename(path) !== volume.metadata.name || resolve(path) !== path)
+      throw new Error(`${path} is not the folder of a provisioned volume`);
+    this.current = path;
+    this.incoming = `${path}.incoming`;
+    this.copy = join(this.incoming, 'data');
+    this.outgoing = join(options.rootDir, 'volume-moves', volume.metadata.name);
+    this.#volume = volume;
+    this.#options = options;
+    this.#records = new VolumeRecords(options.rootDir);
+  }
+
+  async prepareCopy(): Promise<void> {
+    // The folder may have the newest data after a restore of the store, or be on a disk that both nodes mount.
+    if (existsSync(this.current))
+      throw new Error(`${this.current} exists on this node already; look at its data, and rename it if it is outdated`);
+    await this.#record(this.incoming);
+    await mkdir(this.copy, { recursive: true, mode: 0o700 });
+    await applySizeLimit(this.copy, this.#volume);
+  }
+
+  async discardCopy(): Promise<void> {
+    await removeFolder(this.incoming, this.#records);
+  }
+
+  /** Gives the verified copy the volume's path. */
+  async activate(): Promise<void> {
+    const hasCopy = existsSync(this.copy);
+    if (!hasCopy && !existsSync(this.current)) throw new Error(`the verified copy ${this.copy} is gone`);
+    await this.#record(this.current);
+    if (hasCopy) await rename(this.copy, this.current);
+    await flushFolder(dirname(this.current));
+    await this.discardCopy();
+  }
+
+  /** Removes the temporary files of a move, and sets outdated data aside. Returns the new path of that data. */
+  async cleanUp(): Promise<string | void> {
+    await rm(this.outgoing, { recursive: true, force: true });
+    await this.discardCopy();
+    if (staleNodesOf(this.#volume).includes(this.#options.nodeName)) return this.#setAside();
+  }
+
+  async #setAside(): Promise<string | void> {
+    const parent = dirname(this.current);
+    const { name } = this.#volume.metadata;
+    if (!existsSync(parent) && (await this.#records.has(name))) throw new Error(`${parent} is missing; mount its disk`);
+    if (!existsSync(this.current)) return this.#records.remove(name);
+    const old = `${this.current}.old-${Date.now()}`;
+    await this.#record(old);
+    await rename(this.current, old);
+    await flushFolder(parent);
+    await this.#records.remove(name);
+    this.#options.log.info({ path: old }, 'outdated volume folder set aside');
+    return old;
+  }
+
+  #record(path: string): Promise<void> {
+    const { namespace = '', name = '' } = this.#volume.spec.claimRef ?? {};
+    return this.#records.writeFolder({ path, claim: `${namespace}/${name}` });
+  }
+}
+
+/** Deletes an old or incoming folder with its record. Unlike Node, `rm` can delete paths of any length. */
+export async function removeFolder(path: string, records: VolumeRecords): Promise<void> {
+  if (existsSync(path)) {
+    if ((await mountsBelow(path)).length > 0) throw new Error(`something is mounted below ${path}`);
+    await removeSizeLimit(path.endsWith('.incoming') ? join(path, 'data') : path);
+    await runProgram('rm', ['-rf', '--one-file-system', '--', path], { timeoutMs: diskTimeoutMs });
+  }
+  await records.remove(basename(path));
+}

@@ -1,0 +1,111 @@
+import type { PersistentVolume } from '@wherry/api';
+import { humanDuration } from '@wherry/basics';
+import { bool, defineCommand, string, UsageError, type Session } from '@wherry/command-line';
+import { Progress } from '../../host/progress.ts';
+import { openArchives } from '../../life-cycle/volume-moves/backup-archives.ts';
+import { cancelMoves } from '../../life-cycle/volume-moves/cancel-move.ts';
+import {
+  readClusterObjects,
+  volumeOfClaim,
+  type ClusterObjects,
+} from '../../life-cycle/volume-moves/cluster-objects.ts';
+import { checkPlan, moveVolumes } from '../../life-cycle/volume-moves/move-volumes.ts';
+
+export const volumeMoveCommand = defineCommand({
+  name: 'move',
+  summary: 'Move local-path volumes and their pods to another node',
+  usage: 'CLAIM... (--to NODE | --cancel) [flags]',
+  description: `Move local-path volumes and their pods to another node.
+
+The data is copied while the pods run. Then the pods are evicted, the rest is copied and verified, and their controller
+starts them on the new node. The old folder stays until "wherry volume prune" deletes it.
+
+After a failure, run the same command again. Both nodes need rsync, and you need the rights of an administrator.`,
+  examples: `# Move the volume of the pod db-0 to host3
+wherry volume move data-db-0 --to host3
+
+# Cancel a move that has not switched yet
+wherry volume move data-db-0 --cancel`,
+  flags: {
+    to: string('The node that receives the volumes'),
+    cancel: bool('Cancel an unfinished move or restore, and leave the volumes where they are'),
+    force: bool('Also evict pods that no controller creates again'),
+  },
+  run: async ({ session, args, flags, out, io }) => {
+    if (flags.cancel === (flags.to !== '')) throw new UsageError('use either --to NODE or --cancel');
+    const { cluster, named } = await findVolumes(session, args);
+    const options = { client: await session.client(), progress: new Progress(io.stderr), signal: session.signal };
+    if (flags.cancel) {
+      await cancelMoves(options, named);
+      return out(resultLines(named, 'move cancelled'));
+    }
+    const plan = { to: flags.to, isRestore: false, force: flags.force };
+    const volumes = checkPlan(cluster, { ...plan, volumes: named });
+    out(
+      resultLines(
+        named.filter((one) => !volumes.includes(one)),
+        `is already on ${flags.to}`,
+      ),
+    );
+    if (volumes.length > 0) await moveVolumes({ ...options, ...plan, volumes });
+    out(resultLines(volumes, `moved to ${flags.to}`));
+  },
+});
+
+export const volumeRestoreCommand = defineCommand({
+  name: 'restore',
+  summary: 'Restore the volumes of a lost node from a backup onto another node',
+  usage: 'CLAIM... --from FILE --to NODE [flags]',
+  description: `Restore the volumes of a lost node from a backup onto another node, where their pods then start.
+
+The lost Node must be deleted, or have the taint node.kubernetes.io/out-of-service. If it returns, it keeps its folder
+under another name, and no pod mounts it. To restore a volume on its own node, use "wherry restore --volumes" there.`,
+  examples: `# Start the pod db-0 on host3, with the data of the last backup of host2
+wherry volume restore data-db-0 --from host2.backup --to host3`,
+  flags: {
+    from: string('A file of "wherry backup --volumes" on this machine'),
+    to: string('The node that receives the volumes'),
+  },
+  run: async ({ session, args, flags, out, io }) => {
+    if (flags.from === '' || flags.to === '') throw new UsageError('--from FILE and --to NODE are required');
+    const { cluster, named } = await findVolumes(session, args);
+    const plan = { to: flags.to, isRestore: true, force: false };
+    const volumes = checkPlan(cluster, { ...plan, volumes: named });
+    out(
+      resultLines(
+        named.filter((one) => !volumes.includes(one)),
+        `is already on ${flags.to}, and stays unchanged`,
+      ),
+    );
+    if (volumes.length === 0) return;
+    const { createdAt, archives } = await openArchives(flags.from, volumes);
+    const progress = new Progress(io.stderr);
+    progress.note(`the backup is from ${createdAt}, ${humanDuration(Date.now() - Date.parse(createdAt))} ago`);
+    const options = { client: await session.client(), progress, signal: session.signal };
+    // No kubelet confirms the end of the pods on a lost node.
+    await moveVolumes({ ...options, ...plan, volumes, archives, ignoresBudgets: true, gracePeriodSeconds: 0 });
+    out(resultLines(volumes, `restored to ${flags.to}`));
+  },
+});
+
+/** Returns `namespace/name` for each argument, which is a name, `pvc/NAME` or `persistentvolumeclaim/NAME`. */
+export async function claimKeysOf(session: Session, args: readonly string[]): Promise<string[]> {
+  if (args.length === 0) throw new UsageError('name at least one claim');
+  const names = args.map((word) => word.replace(/^(pvc|persistentvolumeclaims?)\//, ''));
+  if (names.some((name) => name.includes('/'))) throw new UsageError('give the namespace of a claim with -n');
+  const namespace = await session.namespace();
+  return [...new Set(names)].map((name) => `${namespace}/${name}`);
+}
+
+export function resultLines(volumes: readonly PersistentVolume[], result: string): string {
+  return volumes.map(({ spec }) => `persistentvolumeclaim/${spec.claimRef?.name} ${result}\n`).join('');
+}
+
+async function findVolumes(
+  session: Session,
+  args: readonly string[],
+): Promise<{ cluster: ClusterObjects; named: PersistentVolume[] }> {
+  const keys = await claimKeysOf(session, args);
+  const cluster = await readClusterObjects(await session.client());
+  return { cluster, named: keys.map((key) => volumeOfClaim(cluster, key)) };
+}

@@ -1,0 +1,112 @@
+import {
+  claimKeysOfPod,
+  isPodTerminal,
+  localPath,
+  namespaces,
+  nodes,
+  persistentVolumeClaims,
+  persistentVolumes,
+  pods,
+  replacementOf,
+  replicaSets,
+  statefulSets,
+  storageClasses,
+  volumeAnnotations,
+  volumeMoveOf,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  type ReplicaSet,
+  type Resource,
+  type StatefulSet,
+  type StorageClass,
+} from '@wherry/api';
+import { isNotFound, type KubeObject } from '@wherry/apimachinery';
+import { keyOf, listInPages, type RestClient } from '@wherry/client';
+import { CliError } from '@wherry/command-line';
+import type { Placement } from '@wherry/diagnosis';
+
+/** The objects that decide whether a volume can move. */
+export interface ClusterObjects extends Placement {
+  /** A volume that a move has deleted for its replacement is listed as it will be created. */
+  readonly volumes: readonly PersistentVolume[];
+  readonly claims: readonly PersistentVolumeClaim[];
+  readonly classes: readonly StorageClass[];
+  readonly workloads: readonly (ReplicaSet | StatefulSet)[];
+}
+
+export async function readClusterObjects(client: RestClient): Promise<ClusterObjects> {
+  const list = async <T extends KubeObject>(resource: Resource<T>): Promise<T[]> =>
+    (await listInPages(client.resource(resource), {})).items;
+  return {
+    volumes: withReplacements(await list(persistentVolumes)),
+    claims: await list(persistentVolumeClaims),
+    classes: await list(storageClasses),
+    nodes: await list(nodes),
+    pods: await list(pods),
+    namespaces: await list(namespaces),
+    workloads: [...(await list(replicaSets)), ...(await list(statefulSets))],
+  };
+}
+
+function withReplacements(all: readonly PersistentVolume[]): PersistentVolume[] {
+  const volumes = new Map(all.filter((one) => replacementOf(one) === undefined).map((one) => [keyOf(one), one]));
+  for (const next of all.flatMap((record) => replacementOf(record) ?? [])) {
+    const existing = volumes.get(keyOf(next));
+    if (existing === undefined || isBeingReplaced(existing)) volumes.set(keyOf(next), next);
+  }
+  return [...volumes.values()];
+}
+
+/** The deletion of the old PersistentVolume is the moment of the switch. */
+export function isBeingReplaced(volume: PersistentVolume): boolean {
+  return volume.metadata.deletionTimestamp !== undefined && volumeMoveOf(volume)?.step === 'switching';
+}
+
+/** Returns the volume of a claim. An unfinished move is also found after the claim was deleted. */
+export function volumeOfClaim({ volumes, claims }: ClusterObjects, key: string): PersistentVolume {
+  const moving = volumes.find((volume) => claimKeyOf(volume) === key && volumeMoveOf(volume) !== undefined);
+  if (moving !== undefined) return moving;
+  const claim = claims.find((one) => keyOf(one) === key);
+  if (claim === undefined) throw new CliError(`the claim ${key} does not exist`);
+  const volume = volumes.find(
+    ({ metadata, spec }) => metadata.name === claim.spec.volumeName && spec.claimRef?.uid === claim.metadata.uid,
+  );
+  if (volume === undefined) throw new CliError(`the claim ${key} has no volume`);
+  if (!isLocalPath(volume)) throw new CliError(`the claim ${key} has no volume of ${localPath.provisioner}`);
+  return volume;
+}
+
+export function isLocalPath({ metadata }: PersistentVolume): boolean {
+  return metadata.annotations?.[volumeAnnotations.provisionedBy] === localPath.provisioner;
+}
+
+export function nodeNameOf({ metadata }: PersistentVolume): string {
+  return metadata.annotations?.[volumeAnnotations.selectedNode] ?? '';
+}
+
+export function claimKeyOf({ spec }: PersistentVolume): string {
+  return `${spec.claimRef?.namespace}/${spec.claimRef?.name}`;
+}
+
+/** Returns the claim of a volume, unless it is deleted or being deleted. */
+export function liveClaimOf({ claims }: ClusterObjects, { spec }: PersistentVolume): PersistentVolumeClaim | undefined {
+  return claims.find(({ metadata }) => metadata.uid === spec.claimRef?.uid && !metadata.deletionTimestamp);
+}
+
+/** Returns the pods that use one of the volumes, or wait for it. */
+export function usersOf(all: readonly Pod[], volumes: readonly PersistentVolume[]): Pod[] {
+  const keys = volumes.map(claimKeyOf);
+  return all.filter((pod) => !isPodTerminal(pod) && claimKeysOfPod(pod).some((key) => keys.includes(key)));
+}
+
+/** Returns the words that name the claims of some volumes in a command. They are in one namespace. */
+export function claimArguments(volumes: readonly PersistentVolume[]): string {
+  const names = volumes.map(({ spec }) => spec.claimRef?.name);
+  return `${names.join(' ')} -n ${volumes[0]?.spec.claimRef?.namespace}`;
+}
+
+export function ignoreNotFound(error: unknown): undefined {
+  if (!isNotFound(error)) throw error;
+  return undefined;
+}

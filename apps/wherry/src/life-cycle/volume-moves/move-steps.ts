@@ -1,0 +1,155 @@
+import {
+  nodes,
+  persistentVolumeClaims,
+  staleNodesOf,
+  volumeAnnotations,
+  type VolumeMoveStep,
+  type VolumeTask,
+  type VolumeTaskProgress,
+} from '@wherry/api';
+import type { RestClient } from '@wherry/client';
+import { CliError } from '@wherry/command-line';
+import { formatBytes, type Progress } from '../../host/progress.ts';
+import { cleanUpNode } from './cancel-move.ts';
+import { claimArguments, claimKeyOf, ignoreNotFound, liveClaimOf, readClusterObjects } from './cluster-objects.ts';
+import { runKubeletTask, type VolumeArchive } from './kubelet-task.ts';
+import { moveProblem, type MovePlan } from './move-checks.ts';
+import type { MoveRecord } from './move-record.ts';
+import { VolumeUsers, type EvictionOptions } from './volume-users.ts';
+
+/** The pods change much during a long copy. Further copies while they run keep the last one short. */
+const longCopyMs = 60_000;
+const maxCopiesWhileRunning = 3;
+
+export class ClaimDeletedError extends CliError {}
+
+export interface MoveOptions extends MovePlan, EvictionOptions {
+  readonly client: RestClient;
+  readonly progress: Progress;
+  readonly signal: AbortSignal;
+  /** For a restore, the data of each volume by its name. */
+  readonly archives?: ReadonlyMap<string, VolumeArchive>;
+}
+
+/** Takes volumes through the steps of their move together. Each volume joins at the step in its record. */
+export class MoveSteps {
+  /** Whether data has reached the target, which another run need not copy again. */
+  hasCopied = false;
+  readonly #options: MoveOptions;
+  readonly #records: readonly MoveRecord[];
+  readonly #users: VolumeUsers;
+
+  constructor(options: MoveOptions, records: readonly MoveRecord[]) {
+    this.#options = options;
+    this.#records = records;
+    this.#users = new VolumeUsers(options.client, options.volumes, options, options.signal);
+  }
+
+  async run(): Promise<void> {
+    if (this.#at('copying').length > 0) await this.#copyWhileRunning();
+    if (this.#at('stopping').length > 0) await this.#stopAndCopyRest();
+    if (this.#at('switching').length > 0) await this.#switch();
+    await this.#finish();
+  }
+
+  /** The move is complete by now, so a pod that does not start is only a warning. */
+  async waitForPods(): Promise<void> {
+    const { progress, to, volumes } = this.#options;
+    if ((await this.#users.list()).length === 0) return;
+    await progress.step(`start on ${to}`, async () => {
+      const late = await this.#users.waitForStart();
+      if (late === undefined) return;
+      progress.warn(`the pod is not ready yet; see: wherry why pod/${late} -n ${volumes[0]?.spec.claimRef?.namespace}`);
+    });
+  }
+
+  async #copyWhileRunning(): Promise<void> {
+    const { progress, to, isRestore } = this.#options;
+    const records = this.#at('copying');
+    for (const record of records.filter(({ volume }) => staleNodesOf(volume).includes(to))) {
+      await this.#task(record, 'to', 'clean-up');
+      await record.clearTarget();
+    }
+    for (let round = 0; round < maxCopiesWhileRunning; round++) {
+      const beganMs = performance.now();
+      for (const record of records) {
+        const title = `copy ${round === 0 ? '' : 'the changes of '}${claimKeyOf(record.volume)} to ${to}`;
+        await progress.step(title, () => this.#task(record, 'to', isRestore ? 'unpack' : 'receive'));
+        this.hasCopied = true;
+      }
+      const pod = await this.#users.findProtected();
+      if (pod !== undefined) {
+        progress.warn(`a disruption budget protects the pod ${pod}; the move goes on when it allows an eviction`);
+        await this.#users.waitForBudgets();
+      }
+      if (isRestore || performance.now() - beganMs < longCopyMs) break;
+    }
+    await this.#checkAgain();
+    for (const record of records) await record.goTo('stopping');
+  }
+
+  async #stopAndCopyRest(): Promise<void> {
+    const { progress, isRestore } = this.#options;
+    const records = this.#at('stopping');
+    await progress.step('stop the pods', () => this.#users.stop());
+    for (const record of isRestore ? [] : records)
+      await progress.step(`copy the rest of ${claimKeyOf(record.volume)}, and verify`, async () => {
+        await this.#task(record, 'from', 'release');
+        await this.#task(record, 'to', 'receive');
+      });
+    for (const record of records) await record.goTo('switching');
+  }
+
+  async #switch(): Promise<void> {
+    const { client, progress, to } = this.#options;
+    const records = this.#at('switching');
+    await progress.step(`switch to ${to}`, async () => {
+      const target = await client.resource(nodes).get(to);
+      for (const record of records) await this.#task(record, 'to', 'activate');
+      for (const record of records) await record.switchTo(target);
+    });
+  }
+
+  async #finish(): Promise<void> {
+    const { client, progress, to, isRestore } = this.#options;
+    await this.#users.deleteStranded(to);
+    for (const record of this.#records) {
+      const { from } = record.move;
+      const old = isRestore ? '' : await cleanUpNode(this.#options, record, from);
+      if (old !== '')
+        progress.note(`${from} keeps ${old} until you run: wherry volume prune ${claimArguments([record.volume])}`);
+      const { name = '', namespace, uid } = record.volume.spec.claimRef ?? {};
+      const claims = client.resource(persistentVolumeClaims);
+      if ((await claims.get(name, { namespace }).catch(ignoreNotFound))?.metadata.uid === uid) {
+        const patch = { metadata: { annotations: { [volumeAnnotations.selectedNode]: to } } };
+        await claims.patch(name, patch, { type: 'merge', namespace }).catch(ignoreNotFound);
+      }
+      await record.close();
+    }
+  }
+
+  /** A copy can take hours, so the checks are repeated before any pod is stopped. */
+  async #checkAgain(): Promise<void> {
+    const cluster = await readClusterObjects(this.#options.client);
+    const volumes = cluster.volumes.filter(({ metadata }) => this.#records.some(({ name }) => name === metadata.name));
+    const orphan = volumes.find((volume) => liveClaimOf(cluster, volume) === undefined);
+    if (orphan !== undefined) throw new ClaimDeletedError(`the claim ${claimKeyOf(orphan)} was deleted`);
+    const problem = moveProblem(cluster, { ...this.#options, volumes });
+    if (problem !== undefined) throw new CliError(problem);
+  }
+
+  #at(step: VolumeMoveStep): MoveRecord[] {
+    return this.#records.filter(({ move }) => move.step === step);
+  }
+
+  #task({ name, secret, move }: MoveRecord, side: 'from' | 'to', task: VolumeTask): Promise<string> {
+    const { client, progress, signal, archives } = this.#options;
+    const onProgress = ({ activity, bytes, totalBytes }: VolumeTaskProgress): void => {
+      this.hasCopied ||= bytes > 0;
+      const total = totalBytes === undefined ? '' : ` of ${formatBytes(totalBytes)}`;
+      progress.update(`${activity === 'copying' ? 'copied' : 'verified'} ${formatBytes(bytes)}${total}`);
+    };
+    const archive = task === 'unpack' ? archives?.get(name) : undefined;
+    return runKubeletTask(client, { node: move[side], folder: name, task, secret, archive, signal, onProgress });
+  }
+}

@@ -1,0 +1,79 @@
+import { volumeMoveOf, type PersistentVolume } from '@wherry/api';
+import { CliError } from '@wherry/command-line';
+import { takeBack } from './cancel-move.ts';
+import { claimArguments, claimKeyOf, nodeNameOf, type ClusterObjects } from './cluster-objects.ts';
+import { moveProblem, type MovePlan } from './move-checks.ts';
+import { MoveRecord, TakenOverError } from './move-record.ts';
+import { ClaimDeletedError, MoveSteps, type MoveOptions } from './move-steps.ts';
+
+/**
+ * Returns the volumes of a plan that have not arrived yet.
+ * @throws {CliError} if they cannot move
+ */
+export function checkPlan(cluster: ClusterObjects, plan: MovePlan): PersistentVolume[] {
+  const volumes = plan.volumes.filter((volume) => volumeMoveOf(volume) !== undefined || nodeNameOf(volume) !== plan.to);
+  for (const volume of volumes) checkSameMove(volume, plan);
+  const steps = volumes.map((volume) => volumeMoveOf(volume)?.step);
+  // With verified copies, the source no longer matters.
+  if (steps.every((step) => step === 'switching' || step === 'finishing')) return volumes;
+  const problem = moveProblem(cluster, { ...plan, volumes });
+  if (problem === undefined) return volumes;
+  throw new CliError(steps.some((step) => step !== undefined) ? `${problem}\n${cancelAdvice(volumes)}` : problem);
+}
+
+/** Moves the volumes that `checkPlan` has returned, or continues their move. */
+export async function moveVolumes(options: MoveOptions): Promise<void> {
+  const records = options.volumes.map((volume) => new MoveRecord(options.client, volume, options));
+  const steps = new MoveSteps(options, records);
+  for (const record of records) await record.acquire();
+  try {
+    await steps.run();
+  } catch (error) {
+    if (error instanceof TakenOverError) throw error;
+    const isUseless = error instanceof ClaimDeletedError || (!steps.hasCopied && records.every(({ isNew }) => isNew));
+    const advice = await recover(options, records, isUseless);
+    throw new CliError(`${describeFailure(error as Error, options.signal)}\n${advice}`);
+  }
+  await steps.waitForPods();
+}
+
+function checkSameMove(volume: PersistentVolume, plan: MovePlan): void {
+  const move = volumeMoveOf(volume);
+  if (move === undefined) return;
+  const hasSwitched = move.step === 'finishing';
+  if (move.to === plan.to && (hasSwitched || move.isRestore === plan.isRestore)) return;
+  const finish = `First finish that move: wherry volume move ${claimArguments([volume])} --to ${move.to}`;
+  const state = `the claim ${claimKeyOf(volume)} is being ${move.isRestore ? 'restored' : 'moved'} to ${move.to}`;
+  throw new CliError(`${state}\n${hasSwitched ? finish : cancelAdvice([volume])}`);
+}
+
+/** After a failure, lets the pods start on the source again if that is possible. Returns advice for the user. */
+async function recover(options: MoveOptions, records: readonly MoveRecord[], isUseless: boolean): Promise<string> {
+  const again = 'To continue, run the same command again.';
+  if (records.some(({ move }) => move.step === 'finishing')) return `The data is on ${options.to}. ${again}`;
+  const choices = `${again} ${cancelAdvice(options.volumes)}`;
+  if (records.some(({ move }) => move.step === 'switching')) return `The pods wait for the end of the move. ${choices}`;
+  try {
+    if (isUseless) {
+      // A node that does not answer is usually the cause of the failure, which is reported already.
+      await takeBack({ client: options.client, progress: { warn: () => undefined } }, records);
+      return 'The move was cancelled.';
+    }
+    for (const record of records) await record.goBack();
+    return `The volume stays on ${records[0]?.move.from} for now. ${choices}`;
+  } catch (error) {
+    if (error instanceof TakenOverError) throw error;
+    return `The pods may wait for the end of the move. ${choices}`;
+  }
+}
+
+function describeFailure(error: Error, signal: AbortSignal): string {
+  if (!signal.aborted) return error.message;
+  return (signal.reason as Error).name === 'TimeoutError'
+    ? 'the time of --timeout is over'
+    : 'the move was interrupted';
+}
+
+function cancelAdvice(volumes: readonly PersistentVolume[]): string {
+  return `To cancel the move, run: wherry volume move ${claimArguments(volumes)} --cancel`;
+}

@@ -72,6 +72,8 @@ type OwnReason =
   | 'MultiAttach'
   | 'ClaimInUse'
   | 'SharedClaim'
+  | 'VolumeOverRequest'
+  | 'VolumeAlmostFull'
   // Admission
   | 'QuotaExceeded'
   | 'QuotaNeedsResources'

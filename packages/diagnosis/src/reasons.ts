@@ -65,6 +65,7 @@ type OwnReason =
   | 'VolumeLost'
   | 'VolumeNode'
   | 'VolumeLimit'
+  | 'SizeNotEnforced'
   | 'NoStorageCapacity'
   | 'MissingDriver'
   | 'NoAttacher'

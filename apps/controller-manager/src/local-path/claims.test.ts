@@ -30,6 +30,7 @@ test('a claim that a new directory cannot satisfy gets an event and no volume', 
     [provision({ volumeMode: 'Block' }), 'volumeMode Block are not supported'],
     [provision({ selector: { matchLabels: { disk: 'ssd' } } }), 'claims with a selector are not supported'],
     [provision({ accessModes: ['ReadWriteMany'] }), 'only the access modes'],
+    [provision({}, { parameters: { enforceSize: 'yes' } }), 'enforceSize must be "true" or "false", not "yes"'],
     [provision({}, { volumeBindingMode: 'Immediate' }, { node: undefined }), 'must be WaitForFirstConsumer'],
   ] as const;
   for (const [plan, message] of refusals)

@@ -1,5 +1,8 @@
 import { join, normalize } from 'node:path/posix';
 import {
+  classEnforcesSize,
+  enforceSizeAnnotation,
+  enforceSizeParameter,
   localPath,
   volumeAnnotations,
   type Node,
@@ -36,7 +39,7 @@ export function reconcileClaim({ claim, storageClass, node }: VolumeProvisioning
   const { metadata, spec } = claim;
   if (node === undefined && storageClass.volumeBindingMode === 'WaitForFirstConsumer') return askForAnotherNode(claim);
   const nodePath = storageClass.parameters?.['nodePath'] ?? defaultNodePath;
-  const problem = problemOf(claim, nodePath, node);
+  const problem = problemOf(claim, nodePath, node) ?? enforceSizeProblem(storageClass);
   if (problem !== undefined) {
     const message = `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${problem}`;
     return { events: [{ about: claim, type: 'Warning', reason: 'ProvisioningFailed', message }] };
@@ -52,6 +55,7 @@ export function reconcileClaim({ claim, storageClass, node }: VolumeProvisioning
         [volumeAnnotations.provisionedBy]: localPath.provisioner,
         [volumeAnnotations.selectedNode]: nodeName,
         [localPath.usedAnnotation]: 'false',
+        ...(classEnforcesSize(storageClass) && { [enforceSizeAnnotation]: 'true' }),
       },
       finalizers: [finalizer],
     },
@@ -91,6 +95,12 @@ function problemOf({ spec }: PersistentVolumeClaim, nodePath: string, node: Node
   if (spec.accessModes?.some((mode) => mode !== 'ReadWriteOnce' && mode !== 'ReadWriteOncePod'))
     return 'only the access modes ReadWriteOnce and ReadWriteOncePod are supported';
   return node === undefined ? 'no node was chosen: volumeBindingMode must be WaitForFirstConsumer' : undefined;
+}
+
+function enforceSizeProblem({ parameters }: StorageClass): string | undefined {
+  const value = parameters?.[enforceSizeParameter] ?? 'false';
+  if (value === 'true' || value === 'false') return undefined;
+  return `the parameter ${enforceSizeParameter} must be "true" or "false", not ${JSON.stringify(value)}`;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { compareQuantities } from '@wherry/apimachinery';
 import {
+  enforcesSize,
   localPath,
   persistentVolumeClaims,
   persistentVolumes,
@@ -8,7 +9,7 @@ import {
   type PersistentVolumeClaim,
 } from '@wherry/api';
 import { keyOf } from '@wherry/client';
-import { changeInput, type Controller } from '../runner/controller.ts';
+import { changeInput, objectInput, type Controller } from '../runner/controller.ts';
 import type { Plan } from '../runner/plan.ts';
 
 interface ExpansionView {
@@ -16,19 +17,28 @@ interface ExpansionView {
   readonly volume: PersistentVolume | undefined;
 }
 
-/** Reports that a claim waits for more space. The external resizer of the volume's driver does the work. */
+/**
+ * Grows the local-path volumes that have a size limit. For other claims, it only reports that they wait for more space,
+ * and the external resizer of the volume's driver does the work.
+ */
 export function volumeExpander(): Controller<ExpansionView> {
   return {
     name: 'persistentvolume-expander-controller',
     component: 'volume_expand',
     workers: 1,
     inputs: [
-      changeInput(persistentVolumeClaims, (old, claim) =>
-        claim !== undefined && requestOf(claim) !== (old && requestOf(old)) ? [keyOf(claim)] : [],
-      ),
-      changeInput(persistentVolumes, () => []),
+      changeInput(persistentVolumeClaims, (old, claim, cache) => {
+        if (claim === undefined) return [];
+        const volume = cache.get(persistentVolumes, claim.spec.volumeName ?? '');
+        const hasNewRequest = requestOf(claim) !== (old && requestOf(old));
+        return hasNewRequest || (volume && enforcesSize(volume)) ? [keyOf(claim)] : [];
+      }),
+      objectInput(persistentVolumes, (volume) => {
+        const { namespace, name } = volume.spec.claimRef ?? {};
+        return enforcesSize(volume) ? [`${namespace}/${name}`] : [];
+      }),
     ],
-    outputs: {},
+    outputs: { persistentvolumes: ['update'], persistentvolumeclaims: ['status'] },
     view(key, { cache }) {
       const claim = cache.get(persistentVolumeClaims, key);
       return claim && { claim, volume: cache.get(persistentVolumes, claim.spec.volumeName ?? '') };
@@ -40,12 +50,28 @@ export function volumeExpander(): Controller<ExpansionView> {
 export function reconcileExpansion({ claim, volume }: ExpansionView): Plan {
   const { phase, capacity } = claim.status ?? {};
   if (phase !== 'Bound' || compareQuantities(requestOf(claim), capacity?.['storage'] ?? '0') <= 0) return {};
+  if (volume !== undefined && enforcesSize(volume)) return growLimitedVolume(claim, volume);
   if (volume?.metadata.annotations?.[volumeAnnotations.provisionedBy] === localPath.provisioner) {
-    const message = `${localPath.provisioner} does not expand volumes; their size is limited only by the disk of the node`;
+    const message = `${localPath.provisioner} does not expand volumes without enforceSize; their size is limited only by the disk of the node`;
     return { events: [{ about: claim, type: 'Warning', reason: 'VolumeResizeFailed', message }] };
   }
   const message = 'waiting for an external controller to expand this PVC';
   return { events: [{ about: claim, type: 'Normal', reason: 'ExternalExpanding', message }] };
+}
+
+/** The kubelet then raises the limit, and after that the capacity of the claim. */
+function growLimitedVolume(claim: PersistentVolumeClaim, volume: PersistentVolume): Plan {
+  const storage = requestOf(claim);
+  if (compareQuantities(storage, volume.spec.capacity?.['storage'] ?? '0') <= 0) return {};
+  // The size is recorded first, so that a ResourceQuota still counts it if the request is lowered again.
+  if (claim.status?.allocatedResources?.['storage'] !== storage) {
+    const object = { ...claim, status: { ...claim.status, allocatedResources: { storage } } };
+    return { status: [{ resource: 'persistentvolumeclaims', object }] };
+  }
+  const object = { ...volume, spec: { ...volume.spec, capacity: { storage } } };
+  const message = `The node raises the limit to ${storage} as soon as a pod uses the volume`;
+  const announce = { about: claim, done: { reason: 'FileSystemResizeRequired', message } };
+  return { update: [{ resource: 'persistentvolumes', object, announce }] };
 }
 
 function requestOf({ spec }: PersistentVolumeClaim): string {

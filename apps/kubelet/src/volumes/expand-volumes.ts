@@ -1,9 +1,10 @@
-import { persistentVolumeClaims, persistentVolumes, type PersistentVolume, type Pod } from '@wherry/api';
+import { enforcesSize, persistentVolumeClaims, persistentVolumes, type PersistentVolume, type Pod } from '@wherry/api';
 import { compareQuantities } from '@wherry/apimachinery';
 import { pause } from '@wherry/basics';
 import { type EventRecorder, formatTime, type RestClient } from '@wherry/client';
 import { recordPodEvent } from '../events.ts';
 import type { Logger } from '../logger.ts';
+import { applySizeLimit } from './disk/size-limit.ts';
 import { failedPatch, finishedPatch, waitsForNode } from './objects/claim-status.ts';
 import type { VolumeManager } from './volume-manager.ts';
 
@@ -18,7 +19,7 @@ interface ExpansionParts {
 /** A kubelet may not watch claims. */
 const checkEveryMs = 10_000;
 
-/** Completes the expansions of the volumes whose plugin has `expand`, until the signal is aborted. */
+/** Completes the expansions of volumes with a size limit or whose plugin has `expand`, until the signal is aborted. */
 export async function keepVolumesExpanded(
   parts: ExpansionParts,
   pods: () => readonly Pod[],
@@ -27,8 +28,9 @@ export async function keepVolumesExpanded(
   while (!signal.aborted) {
     for (const pod of pods()) {
       for (const [name, { plugin, claimed, path }] of parts.volumes.readyVolumes(pod.metadata.uid)) {
-        if (claimed === undefined || plugin.expand === undefined) continue;
-        const expand = async () => plugin.expand?.(plugin.sourceOf({ name }, claimed), path);
+        if (claimed === undefined || (plugin.expand === undefined && !enforcesSize(claimed))) continue;
+        const expand = (grown: PersistentVolume) =>
+          plugin.expand?.(plugin.sourceOf({ name }, claimed), path) ?? applySizeLimit(path, grown);
         await expandIfGrown(parts, pod, claimed, expand).catch((err: unknown) =>
           parts.log.warn({ volume: claimed.metadata.name, err }, 'size of a volume not updated'),
         );
@@ -38,12 +40,12 @@ export async function keepVolumesExpanded(
   }
 }
 
-/** No controller grows such a volume. Its administrator does, and then raises the capacity of the PersistentVolume. */
+/** The PersistentVolume grows first: by the expander controller if it has a size limit, or else by its administrator. */
 async function expandIfGrown(
   parts: ExpansionParts,
   pod: Pod,
   { metadata, spec }: PersistentVolume,
-  expand: () => Promise<void>,
+  expand: (grown: PersistentVolume) => Promise<void>,
 ): Promise<void> {
   const claims = parts.client.resource(persistentVolumeClaims);
   const { name = '', namespace } = spec.claimRef ?? {};
@@ -59,7 +61,7 @@ async function expandIfGrown(
     await claims.patch(name, patch, { namespace, type: 'merge', subresource: 'status' });
   };
   try {
-    await expand();
+    await expand(volume);
   } catch (error) {
     const reason = (error as Error).message;
     const message = `MountVolume.NodeExpandVolume failed for volume "${metadata.name}" : ${reason}`;

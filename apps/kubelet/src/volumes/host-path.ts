@@ -3,6 +3,7 @@ import { mkdir, open, stat, chmod, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { type Volume, volumeAnnotations, localPath } from '@wherry/api';
 import { ignoreMissing } from '../files.ts';
+import { applySizeLimit } from './disk/size-limit.ts';
 import { VolumeError } from './disk/volume-error.ts';
 import type { VolumePlugin } from './volume-plugin.ts';
 
@@ -17,7 +18,10 @@ export const hostPathPlugin: VolumePlugin<NonNullable<Volume['hostPath']>> = {
         annotations[localPath.usedAnnotation] === 'true' || (await records.has(name)),
       );
     else await prepareHostPath(path, type);
-    if (claimed !== undefined) await records.write(claimed, path);
+    if (claimed === undefined) return path;
+    // The record marks the volume as used. Until then, its owner can still mount a disk with quotas over the folder.
+    await applySizeLimit(path, claimed);
+    await records.write(claimed, path);
     return path;
   },
 };

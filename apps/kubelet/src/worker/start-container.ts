@@ -18,6 +18,7 @@ import { allContainers, ephemeralContainers, isHostNetwork, formatPodName } from
 import type { ContainerConfig } from '../runtime/container-config.ts';
 import { DeviceError, isConnectionError, MountError } from '../runtime/runtime-error.ts';
 import { TooLargeError } from '../size-budget.ts';
+import { SizeLimitError } from '../volumes/disk/size-limit.ts';
 import { VolumeError, VolumePendingError } from '../volumes/disk/volume-error.ts';
 import { findVolumeReferences } from '../volumes/objects/config-objects.ts';
 import { VolumeSetupError } from '../volumes/volume-manager.ts';
@@ -131,7 +132,15 @@ export async function setUpVolumes(worker: PodHandle, wholePod: Pod, ips: readon
   // The pod may have ended during the requests, if none of its containers has waited for them.
   if (worker.history.released) return new Map();
   objects.watch(worker.uid, namespace, references);
-  return volumes.setUp(pod, { ...found, token, persistentVolume }, fieldContext(worker, ips));
+  try {
+    return await volumes.setUp(pod, { ...found, token, persistentVolume }, fieldContext(worker, ips));
+  } catch (error) {
+    if (error instanceof VolumeSetupError && error.cause instanceof SizeLimitError) {
+      const { volume, message } = error.cause;
+      worker.parts.recorder.event({ ...volume.spec.claimRef }, 'Warning', 'SizeNotEnforced', message);
+    }
+    throw error;
+  }
 }
 
 /** Returns the values for fieldRef and resourceFieldRef that are not in the pod's spec. */

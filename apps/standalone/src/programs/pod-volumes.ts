@@ -1,4 +1,4 @@
-import { withoutUnusedVolumes, type Container, type Pod, type Volume as VolumeSpec } from '@wherry/api';
+import { claimKeysOfPod, withoutUnusedVolumes, type Container, type Pod, type Volume as VolumeSpec } from '@wherry/api';
 import {
   configMapPlugin,
   createVolumeFiles,
@@ -22,6 +22,7 @@ export interface VolumeContext {
   readonly clock: { epochMs(): number };
   /** Returns the name of the PersistentVolume of a claim. */
   volumeOfClaim(key: string): string | undefined;
+  hasSizeLimit(claimKey: string): boolean;
 }
 
 /** A pod with the ConfigMaps and Secrets of its volumes, at one time. */
@@ -78,6 +79,13 @@ export class PodVolumes {
     const { volumes } = withoutUnusedVolumes(this.#sources.pod).spec;
     const unbound = volumes?.find((spec) => this.#keyOf(spec) === undefined);
     return unbound && `Unable to attach or mount volumes: unmounted volumes=[${unbound.name}]: PVC is not bound`;
+  }
+
+  warnOfSizeLimits(): void {
+    for (const key of claimKeysOfPod(this.#sources.pod).filter((one) => this.#context.hasSizeLimit(one))) {
+      const message = notSimulated(`the size limit of the claim ${key}`, 'It is neither enforced nor raised.');
+      this.#host.record({ type: 'Warning', reason: 'NotSimulated', message });
+    }
   }
 
   /**

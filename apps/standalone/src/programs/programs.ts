@@ -1,6 +1,7 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import {
+  enforcesSize,
   persistentVolumeClaims,
   persistentVolumes,
   type PersistentVolume,
@@ -116,6 +117,11 @@ export class Programs implements Runtime, SharedParts, AsyncDisposable {
 
   volumeOfClaim(key: string): string | undefined {
     return this.claims.store.get(key)?.spec.volumeName;
+  }
+
+  hasSizeLimit(claimKey: string): boolean {
+    const volume = this.#persistent.store.get(this.volumeOfClaim(claimKey) ?? '');
+    return volume !== undefined && enforcesSize(volume);
   }
 
   async serveStream(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {

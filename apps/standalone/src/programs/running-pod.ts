@@ -62,6 +62,7 @@ export class RunningPod implements PodRuntime, PodParts {
   }
 
   start(started: SimulatedContainer, container: Container): string | undefined {
+    this.volumes.warnOfSizeLimits();
     try {
       const machine = new ContainerMachine(this, container, setUpContainer(this, container));
       const run = new ContainerRun(started, machine);

@@ -16,6 +16,7 @@ import { blocksItsReplacement, containersOf, isFailureCurrent } from './pod-stat
 import { checkImpossibleProbes, checkReadinessProbes } from './probes.ts';
 import { checkRunningContainers } from './running-containers.ts';
 import { checkScheduling } from './scheduling.ts';
+import { checkSizeLimits } from './size-limits.ts';
 import { checkVolumes } from './volumes.ts';
 
 /** Mounts and sandboxes often fail once before they work. */
@@ -77,6 +78,7 @@ function* checkBoundPod(view: ClusterView, pod: Pod): Iterable<Observation> {
   yield* checkImages(view, pod);
   yield* checkConfiguration(view, pod);
   yield* checkVolumes(view, pod);
+  yield* checkSizeLimits(view, pod);
   yield* checkReadinessProbes(view, pod);
   for (const { container, status } of containersOf(pod)) yield* checkCreation(view, pod, container, status);
   yield* checkStart(view, pod);

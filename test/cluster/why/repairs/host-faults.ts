@@ -103,6 +103,11 @@ export const hostFaults = {
     user('web', 'node-1'),
     warning('FailedMount', `driver name ${driver} not found in the list of registered CSI drivers`),
   ]),
+  // The remedies on the node run in test/install/vm/09-size-limits.
+  SizeNotEnforced: stalled([
+    bound,
+    warning('FailedMount', 'cannot enforce the size of the volume: the program xfs_quota is missing. Install xfsprogs'),
+  ]),
   NoAttacher: stalled([...attachable, user('web', 'node-1')], { after: [attaches] }),
   FailedAttachVolume: stalled(
     [...attachable, user('web', 'node-1'), reports('volumeattachments', { attachError: { message: 'no such disk' } })],

@@ -4,6 +4,7 @@ import { localPath, nodes, type Node } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import type { Logger } from '../../logger.ts';
 import { mountsBelow } from './mounts.ts';
+import { removeSizeLimit } from './size-limit.ts';
 import type { VolumeRecords } from './volume-records.ts';
 
 /**
@@ -52,5 +53,6 @@ async function removeVolume(name: string, path: string): Promise<void> {
   if (!/^pvc-[0-9a-f-]{36}$/.test(name) || basename(path) !== name || resolve(path) !== path)
     throw new Error(`${path} is not the directory of a provisioned volume`);
   if ((await mountsBelow(path)).length > 0) throw new Error(`something is mounted below ${path}`);
+  await removeSizeLimit(path);
   await rm(path, { recursive: true, force: true });
 }

@@ -1,5 +1,6 @@
 import type { KubeObject, TemplateMeta } from '@wherry/apimachinery';
 import { localPath } from '../../logic/local-path.ts';
+import { classEnforcesSize, enforceSizeParameter } from '../../logic/volume-size-limit.ts';
 import type { StatefulSet } from '../../types/apps.ts';
 import type { CronJob } from '../../types/batch.ts';
 import type { PersistentVolumeClaim } from '../../types/core/persistent-volume-claim.ts';
@@ -133,8 +134,8 @@ const hasParameter = ({ parameters = {} }: StorageClass, matches: (name: string)
 const classFields: readonly Unsupported<StorageClass>[] = [
   [
     'allowVolumeExpansion',
-    `${localPath.provisioner} does not expand volumes; a larger request is stored, but the capacity stays`,
-    (one) => isLocalPath(one) && one.allowVolumeExpansion === true,
+    `${localPath.provisioner} does not expand volumes without the parameter enforceSize; a larger request is stored, but the capacity stays`,
+    (one) => isLocalPath(one) && one.allowVolumeExpansion === true && !classEnforcesSize(one),
   ],
   [
     'provisioner',
@@ -143,8 +144,8 @@ const classFields: readonly Unsupported<StorageClass>[] = [
   ],
   [
     'parameters',
-    `${localPath.provisioner} ignores all parameters except nodePath`,
-    (one) => isLocalPath(one) && hasParameter(one, (name) => name !== 'nodePath'),
+    `${localPath.provisioner} ignores all parameters except nodePath and enforceSize`,
+    (one) => isLocalPath(one) && hasParameter(one, (name) => name !== 'nodePath' && name !== enforceSizeParameter),
   ],
   [
     'mountOptions',

@@ -22,6 +22,7 @@ const packageNames = {
   nsenter: { 'apt-get': 'util-linux', dnf: 'util-linux', pacman: 'util-linux' },
   mount: { 'apt-get': 'mount', dnf: 'util-linux', pacman: 'util-linux' },
   conntrack: { 'apt-get': 'conntrack', dnf: 'conntrack-tools', pacman: 'conntrack-tools' },
+  rsync: { 'apt-get': 'rsync', dnf: 'rsync', pacman: 'rsync' },
   wg: { 'apt-get': 'wireguard-tools', dnf: 'wireguard-tools', pacman: 'wireguard-tools' },
   'wireguard-go': { 'apt-get': 'wireguard-go', dnf: 'wireguard-go', pacman: 'wireguard-go' },
 } as const;

@@ -10,8 +10,8 @@ export interface UnitFacts {
 const homeFolders = /^\/(home|root|run\/user|var\/home|var\/roothome)(\/|$)/;
 /** Folders that PrivateTmp hides. */
 const temporaryFolders = /^(\/var)?\/tmp(\/|$)/;
-/** With CRI-O, the kubelet runs podman, which unpacks images in a mount namespace. These lines add to earlier ones. */
-const podmanPermissions = 'CapabilityBoundingSet=CAP_SYS_CHROOT CAP_MKNOD CAP_SETFCAP\nRestrictNamespaces=mnt';
+/** With CRI-O, the kubelet runs podman, which unpacks images in a mount namespace. This line adds to an earlier one. */
+const podmanPermissions = 'RestrictNamespaces=mnt';
 
 /** Creates a unit from a template. Throws an error if the template has an unknown placeholder. */
 export function renderUnit(template: string, facts: UnitFacts): string {

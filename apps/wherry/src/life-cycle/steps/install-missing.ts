@@ -1,7 +1,7 @@
 import { canCreateLink } from '../../checks/facts/gather-kernel.ts';
 import { requiredPrograms } from '../../checks/facts/host-facts.ts';
 import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
-import { type HostProgram, isOnPath, proxyPrograms } from '../../host/packages.ts';
+import { findPackageManager, type HostProgram, isOnPath, proxyPrograms } from '../../host/packages.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import type { Progress } from '../../host/progress.ts';
 import { enableLiveRestore } from '../../runtimes/docker-configuration.ts';
@@ -17,6 +17,8 @@ export const checksOfPrograms: readonly string[] = [...nodePrograms, 'Docker', '
 /** Installs the runtime and the programs that a node of any cluster needs, and starts the runtime. */
 export async function installNodePrograms(paths: ClusterPaths, endpoint: string, progress: Progress): Promise<void> {
   const missing = [...(await missingRuntimePrograms(endpoint)), ...nodePrograms.filter((name) => !isOnPath(name))];
+  // Only moves of volumes need rsync, so a host without a package manager still becomes a node.
+  if (!isOnPath('rsync') && findPackageManager() !== undefined) missing.push('rsync');
   await progress.step('programs', () => installPrograms(missing, progress));
   await progress.step(runtimeTitle(endpoint), () => ensureRuntime(paths, endpoint));
   // The settings of an engine that was there before belong to its owner.

@@ -1,0 +1,128 @@
+import { realpath } from 'node:fs/promises';
+import { type Duplex, PassThrough, type Readable, Writable } from 'node:stream';
+import { Channel, writeIfOpen } from './channel.ts';
+import { checkFreeSpace } from './free-space.ts';
+import { readRecords, runGroup } from './process-group.ts';
+import type { Survey } from './survey.ts';
+import { together } from './together.ts';
+
+export interface Target {
+  readonly path: string;
+  /** False while the pod runs. Files that change or vanish are then no error. */
+  readonly isFinal: boolean;
+  /** The space that must stay free on the disk. */
+  readonly reserveBytes: number;
+  /** Opens a connection to `sendFolder()`. A request has up to 80 letters, digits, dots, dashes and underscores. */
+  connect(request: string): Promise<Duplex>;
+  readonly signal: AbortSignal;
+}
+
+interface Pass {
+  readonly source: Survey;
+  /** Compares checksums, instead of sizes and times. */
+  readonly byChecksum: boolean;
+  /** The files to compare, or null for the whole folder. */
+  readonly files: readonly string[] | null;
+  onData?(bytes: number): void;
+}
+
+const spaceCheckMs = 50;
+const slowDiskBytesPerSecond = 5_000_000;
+const maxStallSeconds = 7 * 24 * 3600;
+/** These attributes belong to a host or its file system. ACLs are copied separately. */
+const localAttributes = ['security.selinux', 'security.evm', 'system.*', 'btrfs.*', 'trusted.SGI_*'];
+/** Takes the place of ssh, and connects rsync to descriptor 3. Like ssh, it ends when the source has finished. */
+const remoteShell = `/bin/sh -c 'exec 5<&0 2> /dev/null; cat <&5 >&3 & exec cat <&3'`;
+
+/** ENOENT, ENXIO, EXDEV, ENOTDIR, EISDIR, EINVAL, ELOOP and ENODATA: a file was removed, replaced or truncated. */
+const errorsOfChanges = [2, 6, 18, 20, 21, 22, 40, 61];
+const changedMeanwhile = {
+  codes: [23, 24],
+  isHarmless(line: string): boolean {
+    const errno = / \((\d+)\)$/.exec(line)?.[1];
+    return errno === undefined || errorsOfChanges.includes(Number(errno));
+  },
+};
+
+/** Runs rsync once against the source. With `byChecksum`, returns the first file that differed and was copied again. */
+export async function pull(target: Target, pass: Pass): Promise<string | undefined> {
+  const args = [...flagsOf(pass), 'source::volume/', `${await realpath(target.path)}/`];
+  const stop = new AbortController();
+  const signal = AbortSignal.any([target.signal, stop.signal]);
+  const channel = new Channel(await target.connect('v1.rsync'), 'source', signal);
+  const fromSource = new PassThrough();
+  let differing: string | undefined;
+
+  function guardSpace(): void {
+    try {
+      checkFreeSpace(target.path, target.reserveBytes);
+    } catch (error) {
+      stop.abort(error);
+    }
+  }
+
+  async function listen(failed: AbortSignal): Promise<void> {
+    failed.addEventListener('abort', channel.close);
+    for await (const chunk of channel.receive()) {
+      guardSpace();
+      pass.onData?.(chunk.length);
+      await writeIfOpen(fromSource, chunk);
+    }
+    fromSource.end();
+  }
+
+  async function runClient(failed: AbortSignal): Promise<void> {
+    await runGroup('rsync', args, {
+      signal: failed,
+      tolerate: target.isFinal ? undefined : changedMeanwhile,
+      async use({ input, output, extra }) {
+        // Without "./", rsync takes a name that starts with # or ; for a comment.
+        input.end((pass.files ?? []).map((file) => `./${file}\0`).join(''), 'latin1');
+        fromSource.pipe(extra);
+        extra.pipe(new Writable({ write: (chunk, _, done) => void channel.send(chunk).then(() => done()) }));
+        differing = await firstCopiedFile(output);
+      },
+    }).finally(() => fromSource.destroy());
+  }
+
+  const timer = setInterval(guardSpace, spaceCheckMs);
+  try {
+    await together(signal, listen, runClient);
+    return differing;
+  } finally {
+    clearInterval(timer);
+    channel.close();
+  }
+}
+
+function flagsOf({ source, byChecksum, files }: Pass): string[] {
+  // This limit ends an rsync that hangs although both nodes respond.
+  const stallSeconds = Math.min(maxStallSeconds, 600 + Math.ceil(source.sizeBytes / slowDiskBytesPerSecond));
+  const flags = [
+    `--rsh=${remoteShell}`,
+    `--timeout=${stallSeconds}`,
+    '--archive',
+    '--numeric-ids',
+    '--acls',
+    '--xattrs',
+    ...localAttributes.map((name) => `--filter=-x ${name}`),
+    // A large file needs no space for a second copy, and is continued after an interruption.
+    '--inplace',
+    // Times are compared with their nanoseconds.
+    '--modify-window=-1',
+  ];
+  if (files === null) flags.push('--hard-links', '--delete');
+  else flags.push('--files-from=-', '--from0');
+  if (byChecksum) flags.push('--checksum', '--out-format=%i %n');
+  // With this flag, rsync writes in small pieces, which is slower.
+  if (source.holeBytes > 0) flags.push('--sparse');
+  // rsync sends holes as zeros.
+  if (source.holeBytes > source.diskBytes) flags.push('--compress', '--compress-level=1');
+  return flags;
+}
+
+async function firstCopiedFile(output: Readable): Promise<string | undefined> {
+  let first: string | undefined;
+  for await (const lines of readRecords(output, '\n')) first ??= lines.find((line) => line.startsWith('>f'));
+  return first?.slice(first.indexOf(' ') + 1);
+}

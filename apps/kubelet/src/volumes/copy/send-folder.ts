@@ -1,0 +1,118 @@
+import { realpath } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type Duplex, PassThrough, type Readable } from 'node:stream';
+import { writeFileAtomically } from '@wherry/basics';
+import { createMark, timeOfMark } from './change-mark.ts';
+import { Channel, writeIfOpen } from './channel.ts';
+import { flushFileSystem, runGroup } from './process-group.ts';
+import type { Entry } from './scan-folder.ts';
+import { type SourceSurvey, surveyFolder } from './survey.ts';
+import { together } from './together.ts';
+
+export interface SendOptions {
+  readonly path: string;
+  /** A private folder for this move. */
+  readonly workDir: string;
+  /** The text that `receiveFolder()` passed to `connect`. It is not trusted. */
+  readonly request: string;
+  readonly stream: Duplex;
+  readonly signal: AbortSignal;
+}
+
+/** rsync's limit is 4,096 bytes, which includes the names of its temporary files. */
+const maxPathBytes = 4000;
+const maxWriteBytes = 2 ** 31;
+const slowDiskBytesPerMs = 10_000;
+
+// rsync reads the target's options only after the chroot. It must look up no names there, because the C library would
+// load code from the volume.
+const daemonConfiguration = `log file = /dev/null
+reverse lookup = no
+forward lookup = no
+[volume]
+path = %VOLUME%
+use chroot = yes
+read only = yes
+uid = 0
+gid = 0
+numeric ids = yes
+munge symlinks = no
+refuse options = copy-* remove-* usermap groupmap chown *-batch
+`;
+
+/** Serves one connection of `receiveFolder()`, and closes it. An error is also reported to the target. */
+export async function sendFolder(options: SendOptions): Promise<void> {
+  const channel = new Channel(options.stream, 'target', options.signal);
+  const fromTarget = new PassThrough();
+  let isServed = false;
+  let failure: Error | undefined;
+
+  async function respond(signal: AbortSignal): Promise<void> {
+    try {
+      await serve({ ...options, signal }, channel, fromTarget);
+    } catch (error) {
+      failure = error as Error;
+    }
+    isServed = true;
+    fromTarget.destroy();
+    await channel.finish(failure?.message);
+  }
+
+  // The target closes the connection. Closing it here first could discard data that is on its way.
+  async function listen(): Promise<void> {
+    try {
+      for await (const chunk of channel.receive()) await writeIfOpen(fromTarget, chunk);
+      throw new Error('the target node sent invalid data');
+    } catch (error) {
+      if (!isServed) throw error;
+    } finally {
+      channel.close();
+    }
+  }
+
+  await together(options.signal, respond, listen);
+  if (failure !== undefined) throw failure;
+}
+
+async function serve(options: SendOptions, channel: Channel, fromTarget: Readable): Promise<void> {
+  if (options.request === 'v1.rsync') return runDaemon(options, channel, fromTarget);
+  const [, kind, lastMark] = /^v1\.(live|final)\.([\w-]{0,64})$/.exec(options.request) ?? [];
+  if (lastMark === undefined) throw new Error('the request is unknown: run the same version of Wherry on both nodes');
+  const survey = await surveySource(options, lastMark, kind === 'final');
+  await channel.send(Buffer.from(JSON.stringify(survey)));
+}
+
+async function surveySource({ path, signal }: SendOptions, lastMark: string, isFinal: boolean): Promise<SourceSurvey> {
+  const verifiedMs = await timeOfMark(path, lastMark);
+  const mark = isFinal ? '' : await createMark(path);
+  // A write to a mapped page changes the ctime only if the page is clean.
+  if (mark !== '') await flushFileSystem(path, signal);
+  const survey = await surveyFolder(path, signal, (entry) => {
+    checkPathLength(entry);
+    // A write sets the ctime when it starts, so a large one may have continued after the mark.
+    const longestWriteMs = Math.min(entry.sizeBytes, maxWriteBytes) / slowDiskBytesPerMs;
+    return entry.changedMs + longestWriteMs >= verifiedMs;
+  });
+  return { ...survey, mark };
+}
+
+function checkPathLength({ path }: Entry): void {
+  if (path.length <= maxPathBytes) return;
+  const start = JSON.stringify(Buffer.from(path.slice(0, 100), 'latin1').toString());
+  throw new Error(`the path that starts with ${start} is longer than ${maxPathBytes} bytes: shorten or remove it`);
+}
+
+async function runDaemon(options: SendOptions, channel: Channel, fromTarget: Readable): Promise<void> {
+  const file = join(options.workDir, 'rsyncd.conf');
+  await writeFileAtomically(file, daemonConfiguration);
+  await runGroup('rsync', ['--server', '--daemon', `--config=${file}`, '.'], {
+    signal: options.signal,
+    env: { VOLUME: await realpath(options.path) },
+    // The daemon reports its errors to the target's rsync, which knows more than the exit code shows.
+    tolerate: { isHarmless: () => false },
+    async use({ input, output }) {
+      fromTarget.pipe(input);
+      for await (const chunk of output) await channel.send(chunk);
+    },
+  });
+}

@@ -37,6 +37,8 @@ export const sourceSuites: readonly Suite[] = [
     minutes: 9,
     files: '{{apps/*/src,packages/*/src,test}/**/*.integration,docs/**/*}.test.ts',
     covers: ['**'],
+    // The tests that copy volumes run only as root.
+    programs: process.getuid?.() === 0 ? ['rsync', 'getfattr:attr', 'setfacl:acl'] : [],
     withoutRoot: true,
     workers: 3,
   },

@@ -61,6 +61,7 @@ const kubeletLayers = [
   'start',
   'server',
   'shutdown',
+  'backup-hooks',
   'static-pods',
   'node',
   'options',

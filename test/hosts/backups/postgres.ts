@@ -6,9 +6,9 @@ const image = 'wherry-test/postgres:1';
 const nobody = 65_534;
 /** The programs look for their files in the folder in which they were first installed. */
 const build = `prefix=$(dirname "$("$1"/bin/pg_config --sharedir)")
-libraries=$(ldd /bin/sh "$1"/bin/postgres "$1"/bin/psql | grep -oE '\\s/(usr/)?lib[^ ]*' | sort -u)
+libraries=$(ldd /bin/sh /bin/rm "$1"/bin/postgres "$1"/bin/psql | grep -oE '\\s/(usr/)?lib[^ ]*' | sort -u)
 tar -c -C "$1" --transform="s,^,.$prefix/,S" bin lib share -f "$3"
-tar -rhf "$3" /bin/sh /etc/passwd $libraries
+tar -rhf "$3" /bin/sh /bin/rm /etc/passwd $libraries
 docker import --change "ENV PATH=$prefix/bin:/bin PGDATA=/data/pg PGHOST=127.0.0.1 PGDATABASE=postgres" "$3" "$2"`;
 
 /** Builds an image from conda-forge's PostgreSQL, because the tests reach no registry. */

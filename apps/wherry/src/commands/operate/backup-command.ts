@@ -10,8 +10,10 @@ import { describeVolume } from '../../host/files/local-volumes.ts';
 import { readHost, requireHost } from '../../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { bytesReservedForPods, chooseVolumes } from '../../life-cycle/backups/choose-volumes.ts';
-import { describeOmitted, omittingFailedVolumes } from '../../life-cycle/backups/omit-volumes.ts';
+import { describeFailures, omittingFailedVolumes } from '../../life-cycle/backups/omit-volumes.ts';
+import { reportBackup } from '../../life-cycle/backups/report-backup.ts';
 import { runScheduledBackup } from '../../life-cycle/backups/scheduled-backup.ts';
+import { VolumeHooks } from '../../life-cycle/backups/volume-hooks.ts';
 import { makeBackup, makeVolumeBackup, type VolumeSelection } from '../../store/backups/make-backup.ts';
 import { scheduleOf } from '../../store/backups/schedule.ts';
 import { writePrivateFile, readStore } from '../../store/read-store.ts';
@@ -29,7 +31,9 @@ The file contains the key of the cluster's certificate authority, all Secrets an
 can read it controls the cluster. "wherry restore" reads the file.
 
 With --volumes, the file also contains the data of the local-path volumes of this host. On a worker, and with --claim, it
-contains only volumes. Files are read while pods write them, so a running database needs a dump.`,
+contains only volumes. Files are read while pods write them, so a running database needs a dump. The annotations
+pre.hook.backup.wherry.io/command and post.hook.backup.wherry.io/command of a pod name commands that run in the pod
+before and after its volumes are saved.`,
   examples: `# Make a backup, and verify it
 wherry backup ~/wherry.backup
 wherry etcd snapshot status ~/wherry.backup
@@ -39,6 +43,7 @@ wherry backup --volumes --claim=default/data-db-0 ~/db.backup`,
   flags: {
     volumes: bool('Include the data of the local-path volumes of this host'),
     claim: string('Save only the volume of this claim, as NAMESPACE/NAME; implies --volumes'),
+    'skip-hooks': bool('Save volumes as they are, without running the backup hooks of their pods'),
     scheduled: bool('Make the scheduled backup of this host now, and run its backup.command'),
     ...etcdConnectionFlags,
   },
@@ -47,7 +52,7 @@ wherry backup --volumes --claim=default/data-db-0 ~/db.backup`,
     const paths = clusterPaths(flags.home || undefined);
     const claim = changed('claim') ? flags.claim : undefined;
     const hasVolumes = flags.volumes || claim !== undefined;
-    if (flags.scheduled && (hasVolumes || args.length > 0))
+    if (flags.scheduled && (hasVolumes || flags['skip-hooks'] || args.length > 0))
       throw new UsageError('with --scheduled, the settings of this host choose the file and its content');
     if (flags.scheduled) return out(`Backup saved at ${await withPlainErrors(() => backUpAsScheduled(paths))}\n`);
 
@@ -76,10 +81,13 @@ wherry backup --volumes --claim=default/data-db-0 ~/db.backup`,
       const bytes = await writePrivateFile(path + suffix, chunks);
       for (const warning of warnings) io.stderr.write(`Warning: ${warning}\n`);
       out(`Backup saved at ${file}${suffix} (${formatBytes(bytes)})\n${describeContent(hasStore, selection.volumes)}`);
+      await reportBackup(paths, selection.volumes, { time: source.now.toISOString(), file: path + suffix });
       return selection;
     };
-    const { omitted } = await withPlainErrors(() => omittingFailedVolumes(paths, { volumes, hasStore }, save));
-    if (omitted.length > 0) throw new CliError(describeOmitted(omitted));
+    const hooks = new VolumeHooks(paths, { isSkipped: flags['skip-hooks'], signal: io.signal });
+    const { omitted } = await withPlainErrors(() => omittingFailedVolumes(paths, { volumes, hasStore, hooks }, save));
+    const failures = describeFailures(omitted, hooks);
+    if (failures !== '') throw new CliError(failures);
   },
 });
 

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { bool, type CommandSpec, defineCommand, UsageError } from '@wherry/command-line';
 import { demoImage, recordImage } from '../../add-ons/images/image-record.ts';
 import { updateAdminKubeconfig } from '../../certs/users/admin-user.ts';
@@ -9,6 +10,7 @@ import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
 import { lookForSplit } from '../../life-cycle/maintenance/look-for-split.ts';
 import { findClusterWork, hasPendingWork } from '../../life-cycle/maintenance/pending-work.ts';
+import { unreportedBackupsPath } from '../../store/backups/schedule.ts';
 import { homeFlag } from '../flags.ts';
 
 export const maintainCommand: CommandSpec = defineCommand({
@@ -55,6 +57,10 @@ export async function recordDemoImage(paths: ClusterPaths): Promise<void> {
 }
 
 async function doClusterWork(paths: ClusterPaths, out: (text: string) => void): Promise<void> {
+  if (existsSync(unreportedBackupsPath(paths))) {
+    const { repeatBackupReports } = await import('../../life-cycle/backups/report-backup.ts');
+    await repeatBackupReports(paths);
+  }
   const work = await findClusterWork(paths);
   if (work === 'keys') {
     const { keepFollowingPlan } = await import('../../life-cycle/rotation/follow-plan.ts');

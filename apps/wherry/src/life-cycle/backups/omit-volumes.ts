@@ -7,34 +7,37 @@ import type { ClusterPaths } from '../../host/paths.ts';
 import type { OmittedVolume } from '../../store/backups/archive.ts';
 import type { VolumeSelection } from '../../store/backups/make-backup.ts';
 import { UnreadableVolumeError } from '../../store/backups/volume-tar.ts';
+import { UnpreparedVolumesError, type VolumeHooks } from './volume-hooks.ts';
 
 const measureTimeoutMs = 3_600_000;
 const maxNamedVolumes = 5;
 
 /**
- * Calls `save` until it succeeds, each time without the volumes that were missing, unreadable or too large. A backup
- * is written again and not continued, because its manifest comes first and lists only complete volumes.
+ * Calls `save` until it succeeds, each time without the volumes that were missing, unreadable, unprepared or too large.
+ * A backup is written again and not continued, because its manifest comes first and lists only complete volumes.
  * @throws {Error} if no volume is the cause, or nothing is left to save
  */
 export async function omittingFailedVolumes<T>(
   paths: ClusterPaths,
-  wanted: { volumes: readonly VolumeRecord[]; hasStore: boolean },
+  wanted: { volumes: readonly VolumeRecord[]; hasStore: boolean; hooks: VolumeHooks },
   save: (selection: Required<VolumeSelection>) => Promise<T>,
 ): Promise<T> {
   const omitted: OmittedVolume[] = [];
   let volumes = [...wanted.volumes];
   for (;;) {
-    omitted.push(...volumes.flatMap((volume) => findMissing(paths, volume) ?? []));
-    volumes = volumes.filter(({ path }) => existsSync(path));
-    if (!wanted.hasStore && volumes.length === 0 && omitted.length > 0) throw new CliError(describeOmitted(omitted));
+    omitted.push(...volumes.flatMap((volume) => findMissing(paths, volume) ?? wanted.hooks.findOmission(volume) ?? []));
+    volumes = volumes.filter((volume) => existsSync(volume.path) && wanted.hooks.findOmission(volume) === undefined);
+    if (!wanted.hasStore && volumes.length === 0 && omitted.length > 0)
+      throw new CliError(describeFailures(omitted, wanted.hooks));
     const readBytes = new Map<string, number>();
     try {
-      return await save({ volumes, omitted, readBytes });
+      await using hooks = wanted.hooks.attempt(volumes);
+      return await save({ volumes, omitted, readBytes, hooks });
     } catch (error) {
       const causes = await findCauses(error, volumes, readBytes);
       if (causes.length === 0) throw error;
       volumes = volumes.filter((volume) => !causes.includes(volume));
-      if (!wanted.hasStore && volumes.length === 0) throw error;
+      if (!wanted.hasStore && volumes.length === 0 && !(error instanceof UnpreparedVolumesError)) throw error;
       const problem = `was not saved: ${(error as Error).message}`;
       for (const volume of causes) {
         const omission = existsSync(volume.path) ? { ...volume, problem } : findMissing(paths, volume);
@@ -44,10 +47,11 @@ export async function omittingFailedVolumes<T>(
   }
 }
 
-export function describeOmitted(omitted: readonly OmittedVolume[]): string {
+/** Names the omitted volumes and the failed post hooks. The text is empty if there are none. */
+export function describeFailures(omitted: readonly OmittedVolume[], hooks: VolumeHooks): string {
   const texts = omitted.slice(0, maxNamedVolumes).map((volume) => `${describeVolume(volume)} ${volume.problem}`);
   if (omitted.length > texts.length) texts.push(`and ${omitted.length - texts.length} more`);
-  return texts.join('; ');
+  return [...texts, ...hooks.postFailures.slice(0, maxNamedVolumes)].join('; ');
 }
 
 /** A volume whose record is gone too was deleted with its claim during the backup. */
@@ -64,6 +68,7 @@ async function findCauses(
   volumes: readonly VolumeRecord[],
   readBytes: ReadonlyMap<string, number>,
 ): Promise<VolumeRecord[]> {
+  if (error instanceof UnpreparedVolumesError) return [...error.volumes];
   if (error instanceof UnreadableVolumeError) return volumes.filter(({ path }) => path === error.path);
   const { code = '' } = error as NodeJS.ErrnoException;
   if (!(error instanceof DiskTooFullError) && !['ENOSPC', 'EDQUOT', 'EFBIG'].includes(code)) return [];

@@ -19,7 +19,9 @@ import { type BackupSchedule, findScheduledBackups, lockBackups } from '../../st
 import { readStore } from '../../store/read-store.ts';
 import { openBackupDirectory } from './backup-directory.ts';
 import { bytesReservedForPods, chooseVolumes } from './choose-volumes.ts';
-import { describeOmitted, omittingFailedVolumes } from './omit-volumes.ts';
+import { describeFailures, omittingFailedVolumes } from './omit-volumes.ts';
+import { reportBackup } from './report-backup.ts';
+import { VolumeHooks } from './volume-hooks.ts';
 import { writeBackupRecord } from './write-record.ts';
 
 const commandTimeoutMs = 4 * 3_600_000;
@@ -39,13 +41,14 @@ export async function runScheduledBackup(
   using _lock = await lockBackups(paths);
   let isPartial = false;
   try {
-    const path = existing ?? (await save(paths, host, schedule));
+    const hooks = new VolumeHooks(paths);
+    const path = existing ?? (await save(paths, host, schedule, hooks));
     // The command may move the file away.
     const manifest = makesArchives(schedule) ? await readManifest(path) : undefined;
     if (schedule.command !== undefined) await runCommand(schedule.command, path);
-    const { omitted = [] } = manifest ?? {};
-    isPartial = omitted.length > 0;
-    if (isPartial) throw new Error(`everything else is saved, but ${describeOmitted(omitted)}`);
+    const failures = describeFailures(manifest?.omitted ?? [], hooks);
+    isPartial = failures !== '';
+    if (isPartial) throw new Error(`everything else is saved, but ${failures}`);
     await writeBackupRecord(paths, { succeededAtMs: Date.now(), failure: undefined });
     return path;
   } catch (error) {
@@ -55,18 +58,19 @@ export async function runScheduledBackup(
   }
 }
 
-async function save(paths: ClusterPaths, host: Host, schedule: BackupSchedule): Promise<string> {
+async function save(paths: ClusterPaths, host: Host, schedule: BackupSchedule, hooks: VolumeHooks): Promise<string> {
   const problem = missingDataProblem(paths);
   if (problem !== undefined) throw new Error(problem);
   const directory = await openBackupDirectory(paths, host);
   if (!makesArchives(schedule)) return addSnapshot(paths, host, schedule);
   const volumes = schedule.volumes ? chooseVolumes(paths, directory) : [];
-  return omittingFailedVolumes(paths, { volumes, hasStore: host.role !== 'worker' }, async (selection) => {
+  return omittingFailedVolumes(paths, { volumes, hasStore: host.role !== 'worker', hooks }, async (selection) => {
     const warnings: string[] = [];
     const source = { ...selection, now: new Date(), warn: (message: string) => warnings.push(message) };
     const path = await addArchive(paths, host, schedule, source);
     for (const warning of warnings) new Progress().warn(warning);
     await writeBackupRecord(paths, { warnings: warnings.slice(0, maxRecordedWarnings) });
+    await reportBackup(paths, selection.volumes, { time: source.now.toISOString(), file: path });
     return path;
   });
 }

@@ -33,11 +33,21 @@ const maxFileBytes = 4 * 1024 * 1024;
 /** Links to folders are followed, so the depth needs a limit. */
 const maxDepth = 4;
 
+/** The hooks of pods in one attempt to write a backup. `before` and `after` throw if a volume cannot be trusted. */
+export interface HookAttempt {
+  /** All volumes, in the order in which they must be read. */
+  readonly order: readonly VolumeRecord[];
+  hasHooks(volume: VolumeRecord): boolean;
+  before(volume: VolumeRecord): Promise<void>;
+  after(volume: VolumeRecord): Promise<void>;
+}
+
 export interface VolumeSelection {
   volumes?: VolumeRecord[];
   omitted?: OmittedVolume[];
   /** Receives the number of bytes that have been read of each volume, by its path. */
   readBytes?: Map<string, number>;
+  hooks?: HookAttempt;
 }
 
 export interface VolumeSource extends VolumeSelection {
@@ -89,7 +99,8 @@ async function manifestOf(
 }
 
 function volumeEntries(source: VolumeSource): BackupEntry[] {
-  return (source.volumes ?? []).map((volume) => ({ name: volumeEntry(volume), content: readVolume(volume, source) }));
+  const volumes = source.hooks?.order ?? source.volumes ?? [];
+  return volumes.map((volume) => ({ name: volumeEntry(volume), content: readVolume(volume, source) }));
 }
 
 async function* readVolume(volume: VolumeRecord, source: VolumeSource): AsyncGenerator<Uint8Array> {
@@ -97,12 +108,19 @@ async function* readVolume(volume: VolumeRecord, source: VolumeSource): AsyncGen
   const folder = `${realPathOf(volume.path)}/`;
   if (mountPoints().some((mount) => mount.startsWith(folder)))
     source.warn(`the backup does not contain other file systems that are mounted in ${name}`);
+  const warn = (problem: string): void => {
+    // A database goes on writing its own files after a hook has made a dump.
+    const isExpected = problem.startsWith('changed during') && source.hooks?.hasHooks(volume);
+    if (!isExpected) source.warn(`files in ${name} ${problem}`);
+  };
+  await source.hooks?.before(volume);
   let bytes = 0;
-  for await (const chunk of packVolume(volume.path, (problem) => source.warn(`files in ${name} ${problem}`))) {
+  for await (const chunk of packVolume(volume.path, warn)) {
     bytes += chunk.length;
     source.readBytes?.set(volume.path, bytes);
     yield chunk;
   }
+  await source.hooks?.after(volume);
 }
 
 /** Opens a new file on the disk of `path`. It has no name, so nothing remains if the command is interrupted. */

@@ -69,6 +69,11 @@ export function lockBackups(paths: ClusterPaths): Promise<Disposable> {
   return lockFile(lockPath(paths), 'the backups or volumes of this host');
 }
 
+/** Returns the file that exists while the cluster has not received the report of a backup of volumes. */
+export function unreportedBackupsPath(paths: ClusterPaths): string {
+  return join(paths.kubeletRoot, 'unreported-backups.json');
+}
+
 export function isBackupRunning(paths: ClusterPaths): boolean {
   return isFileLocked(lockPath(paths));
 }

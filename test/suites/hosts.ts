@@ -115,9 +115,17 @@ export const hostsSuites: readonly Suite[] = [
     name: 'volume-backups',
     level: 'all',
     minutes: 9,
-    files: 'test/hosts/backups/*.test.ts',
+    files: 'test/hosts/backups/!(hooks).test.ts',
     covers: ['apps/wherry/src/{store/backups,life-cycle/backups,life-cycle/restore}'],
     programs: ['postgres', 'restic', '/usr/bin/time:time'],
+  },
+  {
+    name: 'backup-hooks',
+    level: 'all',
+    minutes: 4,
+    files: 'test/hosts/backups/hooks.test.ts',
+    covers: ['apps/kubelet/src/backup-hooks', 'apps/wherry/src/life-cycle/backups'],
+    programs: ['postgres', ...containerd],
   },
   {
     name: 'ssh',

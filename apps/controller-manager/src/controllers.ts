@@ -43,6 +43,7 @@ import {
 import { statefulSetController } from './stateful-set/controller.ts';
 import { taintEvictionController } from './taint-eviction/controller.ts';
 import { ttlAfterFinishedController } from './ttl-after-finished/controller.ts';
+import { volumeBackupController } from './volume-backup/controller.ts';
 import { serviceCidrController } from './service-cidr/controller.ts';
 
 /** The contents of the certificate and key files that the flags name. */
@@ -101,6 +102,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
     resourceQuotaController(options.concurrentResourceQuotaSyncs),
     volumeBinder(),
     attachDetachController({ forcesDetachOnTimeout: !options.disableForceDetachOnTimeout }),
+    volumeBackupController(),
     volumeExpander(),
     ephemeralVolumeController(5),
     localPathProvisioner(),
@@ -147,6 +149,7 @@ const names = [
   'resourcequota-controller',
   'persistentvolume-binder-controller',
   'persistentvolume-attach-detach-controller',
+  'volume-backup-controller',
   'persistentvolume-expander-controller',
   'ephemeral-volume-controller',
   'local-path-provisioner-controller',

@@ -58,6 +58,7 @@ export {
 } from './logic/conditions.ts';
 export { formatTimeInZone, isTimeZone, nextCronTime, parseCronSchedule, type CronSchedule } from './logic/cron.ts';
 export { isForbiddenKubeletLabel } from './logic/kubelet-labels.ts';
+export * from './logic/backup-hooks.ts';
 export { addOnNames } from './logic/add-ons.ts';
 export { loadBalancer, loadBalancerSource, type LoadBalancerSource } from './logic/load-balancer.ts';
 export { localPath, volumeRecordsFolder, type VolumeRecord } from './logic/local-path.ts';

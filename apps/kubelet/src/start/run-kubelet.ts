@@ -3,6 +3,7 @@ import { deepEqual } from '@wherry/apimachinery';
 import { familyOf, retry } from '@wherry/basics';
 import { EventRecorder, followServers, Informer, RestClient } from '@wherry/client';
 import { requestMetrics } from '@wherry/daemon/metrics';
+import { followBackupHooks, resumeBackupHooks } from '../backup-hooks/follow-hooks.ts';
 import { CertificateFiles } from '../bootstrap/certificate-files.ts';
 import { registerCertificateMetrics } from '../bootstrap/certificate-metrics.ts';
 import { openClientCredentials, type ClientCredentials } from '../bootstrap/client-credentials.ts';
@@ -95,6 +96,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   await Promise.all([
     network.run(signal),
     acceptDevicePlugins(context, parts.devices),
+    started.then(() => resumeBackupHooks(parts)),
     started.then((followManifests) => followManifests()),
     started.then(() => followRuntime({ runtime, containerCache, availability, nodeName, log, changed }, signal)),
     runRelistLoop(relist, { periodMs: options.relistPeriod, health: context.health, log }, signal),
@@ -162,6 +164,7 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
   running.push(podInformer.run(signal));
   await podInformer.waitForSync(signal);
   await manager.synced();
+  followBackupHooks(parts, podInformer, ownNode, signal);
   running.push(maintainNetwork(), mirrors.run(signal), reclaimNodeResources(context, { ...cluster, changed }));
   running.push(keepVolumesExpanded(parts, () => manager.activePods, signal));
   running.push(acceptMonitoringAgents(context, parts.devices, manager));

@@ -6,6 +6,10 @@ const lastRelease = releasedCommits.at(-1)!;
 const wireguard = ['wg:wireguard-tools', 'wireguard-go'];
 const ssh = ['ssh:openssh-client', 'sshd', 'sudo'];
 const virtualHosts = 'apps/wherry/src/life-cycle/{named-clusters,virtual-hosts}';
+const volumeMoves = [
+  'apps/wherry/src/{life-cycle/volume-moves,commands/volume}',
+  'apps/kubelet/src/volumes/{move,copy}',
+];
 const overSsh = ['apps/wherry/src/life-cycle/remote-hosts', 'deploy/install.sh', 'scripts/tarball'];
 const upgrade = ['apps/wherry/src/{life-cycle/upgrade,config,daemons}', 'apps/{wherry,kubelet,apiserver}'];
 
@@ -126,6 +130,22 @@ export const hostsSuites: readonly Suite[] = [
     files: 'test/hosts/backups/hooks.test.ts',
     covers: ['apps/kubelet/src/backup-hooks', 'apps/wherry/src/life-cycle/backups'],
     programs: ['postgres', ...containerd],
+  },
+  {
+    name: 'volume-moves',
+    level: 'all',
+    minutes: 8,
+    files: 'test/hosts/moves/{moves,database}.test.ts',
+    covers: volumeMoves,
+    programs: ['postgres', 'getfattr:attr'],
+  },
+  {
+    name: 'volume-move-crashes',
+    level: 'all',
+    minutes: 10,
+    files: 'test/hosts/moves/crashes.test.ts',
+    covers: volumeMoves,
+    programs: ['getfattr:attr'],
   },
   {
     name: 'ssh',

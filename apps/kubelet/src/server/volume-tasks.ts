@@ -24,8 +24,8 @@ export async function serveVolumeTask(stream: StreamRequest, path: string, mover
   socket.once('close', () => closed.abort(new Error('the connection was closed')));
   const call = { stream: socket, query, signal: closed.signal };
   // The connection of this task carries the data, so it has no room for reports.
-  if (name === 'send') await task({ ...call, onProgress: () => undefined }).catch(stream.onError);
-  else await runWithReports(task, call);
+  if (name === 'send') return void task({ ...call, onProgress: () => undefined }).catch(stream.onError);
+  await runWithReports(task, call);
   // The client closes first, because the apiserver drops the bytes that it still has when one side closes.
   socket.resume().once('end', () => socket.end());
   const timer = setTimeout(() => socket.destroy(), closeTimeoutMs).unref();

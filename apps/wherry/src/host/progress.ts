@@ -53,11 +53,6 @@ export class Progress {
   }
 }
 
-export function formatBytes(bytes: number): string {
-  if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} kB`;
-  return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(2)} GB`;
-}
-
 /** Lets a promise run in the background. Its error is thrown when the returned function is called. */
 export function runInBackground<T>(promise: Promise<T>): () => Promise<T> {
   const outcome = Promise.allSettled([promise]);

@@ -10,7 +10,6 @@ import {
   type Io,
   tableLayout,
 } from '@wherry/command-line';
-import { formatBytes } from '../../host/progress.ts';
 import { findEngineImages, openImageArchive } from '../../runtimes/images/image-source.ts';
 import { architectureProblem, type NodeImages } from '../../runtimes/images/image.ts';
 import { loadImagesOnNode, readNodeImages, selectNodes } from '../../runtimes/images/load-images.ts';
@@ -161,6 +160,11 @@ class ImageLoadProgress {
     this.#shown = line;
     stdout.write(clearLine + line);
   }
+}
+
+export function formatBytes(bytes: number): string {
+  if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} kB`;
+  return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(2)} GB`;
 }
 
 /**

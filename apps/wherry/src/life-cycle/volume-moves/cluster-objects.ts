@@ -11,7 +11,6 @@ import {
   replicaSets,
   statefulSets,
   storageClasses,
-  volumeAnnotations,
   volumeMoveOf,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -21,6 +20,7 @@ import {
   type StatefulSet,
   type StorageClass,
 } from '@wherry/api';
+import { localPathNodeOf } from '@wherry/api/volume-usage';
 import { isNotFound, type KubeObject } from '@wherry/apimachinery';
 import { keyOf, listInPages, type RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
@@ -77,12 +77,12 @@ export function volumeOfClaim({ volumes, claims }: ClusterObjects, key: string):
   return volume;
 }
 
-export function isLocalPath({ metadata }: PersistentVolume): boolean {
-  return metadata.annotations?.[volumeAnnotations.provisionedBy] === localPath.provisioner;
+export function isLocalPath(volume: PersistentVolume): boolean {
+  return localPathNodeOf(volume) !== undefined;
 }
 
-export function nodeNameOf({ metadata }: PersistentVolume): string {
-  return metadata.annotations?.[volumeAnnotations.selectedNode] ?? '';
+export function nodeNameOf(volume: PersistentVolume): string {
+  return localPathNodeOf(volume) ?? '';
 }
 
 export function claimKeyOf({ spec }: PersistentVolume): string {

@@ -45,9 +45,7 @@ export async function runKubeletTask(client: RestClient, request: KubeletTask): 
     signal?.throwIfAborted();
     const status = statusOf(error);
     if (status?.code === 404 && status.details?.kind === undefined)
-      throw new CliError(
-        `${node}: the kubelet cannot move volumes, because it is older than this command or simulated`,
-      );
+      throw new CliError(`${node}: this version of the kubelet cannot move volumes; upgrade the host`);
     throw new CliError(`${node}: ${printable((error as Error).message)}`);
   }
 }

@@ -8,6 +8,7 @@ import {
   type PersistentVolume,
   type Pod,
 } from '@wherry/api';
+import { isSimulatedNode } from '@wherry/api/volume-usage';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { whyPodsDoNotFit } from '@wherry/diagnosis';
 import {
@@ -95,6 +96,7 @@ function targetProblem(cluster: ClusterObjects, users: readonly Pod[], plan: Mov
   const node = cluster.nodes.find(({ metadata }) => metadata.name === to);
   if (node === undefined) return `the node ${to} does not exist`;
   if (!isNodeReady(node)) return `the node ${to} is not ready`;
+  if (isSimulatedNode(node)) return `the node ${to} is simulated, and has no disk`;
   const classNames = volumes.map(storageClassOf);
   const closed = cluster.classes.find((one) => classNames.includes(one.metadata.name) && !allowsTopologyOf(one, node));
   if (closed !== undefined) return `allowedTopologies of the class ${closed.metadata.name} excludes ${to}`;

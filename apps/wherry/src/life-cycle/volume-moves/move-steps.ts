@@ -7,9 +7,10 @@ import {
   type VolumeTask,
   type VolumeTaskProgress,
 } from '@wherry/api';
+import { formatStorage } from '@wherry/api/volume-usage';
 import type { RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
-import { formatBytes, type Progress } from '../../host/progress.ts';
+import type { Progress } from '../../host/progress.ts';
 import { cleanUpNode } from './cancel-move.ts';
 import { claimArguments, claimKeyOf, ignoreNotFound, liveClaimOf, readClusterObjects } from './cluster-objects.ts';
 import { runKubeletTask, type VolumeArchive } from './kubelet-task.ts';
@@ -146,8 +147,8 @@ export class MoveSteps {
     const { client, progress, signal, archives } = this.#options;
     const onProgress = ({ activity, bytes, totalBytes }: VolumeTaskProgress): void => {
       this.hasCopied ||= bytes > 0;
-      const total = totalBytes === undefined ? '' : ` of ${formatBytes(totalBytes)}`;
-      progress.update(`${activity === 'copying' ? 'copied' : 'verified'} ${formatBytes(bytes)}${total}`);
+      const total = totalBytes === undefined ? '' : ` of ${formatStorage(totalBytes)}`;
+      progress.update(`${activity === 'copying' ? 'copied' : 'verified'} ${formatStorage(bytes)}${total}`);
     };
     const archive = task === 'unpack' ? archives?.get(name) : undefined;
     return runKubeletTask(client, { node: move[side], folder: name, task, secret, archive, signal, onProgress });

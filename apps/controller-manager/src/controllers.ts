@@ -40,6 +40,7 @@ import {
   volumeAttributesClassProtectionController,
   volumeProtectionController,
 } from './storage-protection/controllers.ts';
+import { sharedVolumeProvisioner } from './shared-volume/controller.ts';
 import { statefulSetController } from './stateful-set/controller.ts';
 import { taintEvictionController } from './taint-eviction/controller.ts';
 import { ttlAfterFinishedController } from './ttl-after-finished/controller.ts';
@@ -106,6 +107,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
     volumeExpander(),
     ephemeralVolumeController(5),
     localPathProvisioner(),
+    sharedVolumeProvisioner(),
     claimProtectionController(),
     volumeProtectionController(),
     volumeAttributesClassProtectionController(),
@@ -153,6 +155,7 @@ const names = [
   'persistentvolume-expander-controller',
   'ephemeral-volume-controller',
   'local-path-provisioner-controller',
+  'shared-volume-provisioner-controller',
   'persistentvolumeclaim-protection-controller',
   'persistentvolume-protection-controller',
   'volumeattributesclass-protection-controller',

@@ -45,6 +45,7 @@ import { isMirrorPod } from '../static-pods/mirror-pods.ts';
 import { LocalPathCleaner } from '../volumes/disk/local-path.ts';
 import { VolumeRecords } from '../volumes/disk/volume-records.ts';
 import { keepVolumesExpanded } from '../volumes/expand-volumes.ts';
+import { SharedFolderCleaner } from '../volumes/nfs/shared-cleaner.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import type { PodManager } from '../worker/pod-manager.ts';
 
@@ -294,9 +295,11 @@ function createNodeInformer(
 ): Informer<Node> {
   const informer = new Informer(client, nodes, { fieldSelector: `metadata.name=${nodeName}` });
   const localPaths = new LocalPathCleaner(client, log, new VolumeRecords(flags.rootDir));
+  const sharedFolders = new SharedFolderCleaner(client, log, flags.rootDir);
   const follow = (own: Node): void => {
     observer.node = own;
     localPaths.follow(own);
+    sharedFolders.follow(own);
   };
   informer.addHandler({
     onAdd: follow,

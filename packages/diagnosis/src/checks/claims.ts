@@ -1,4 +1,5 @@
 import type { PersistentVolumeClaim, StorageClass } from '@wherry/api';
+import { sharedVolumes } from '@wherry/api/pod-logic';
 import { compareQuantities, formatLabelSelector, matchesLabelSelector } from '@wherry/apimachinery';
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
@@ -101,12 +102,10 @@ function explainClaim(view: ClusterView, claim: PersistentVolumeClaim): Explanat
   const storageClass = view.get('StorageClass', className);
   if (event !== undefined && waitedMs >= provisionMs / 4) {
     const cause = `${subject} provisioning fails: ${sentence(event.message)}`;
-    return {
-      reason: 'ProvisioningFailed',
-      cause,
-      evidence,
-      repair: recreateCommands(claim, 'change the setting in the message'),
-    };
+    const repair = event.message?.includes('only the access modes ReadWriteOnce and ReadWriteOncePod')
+      ? sharedClassCommands(view, claim)
+      : recreateCommands(claim, 'change the setting in the message');
+    return { reason: 'ProvisioningFailed', cause, evidence, repair };
   }
   if (storageClass === undefined || waitedMs < provisionMs || waitsForPod(claim, storageClass)) return undefined;
   const cause = `${subject} the provisioner ${storageClass.provisioner} has not created one. It may not be installed.`;
@@ -137,6 +136,21 @@ function classCommands(view: ClusterView, claim: PersistentVolumeClaim): string 
   // Only a claim without a class can get one by an update.
   if (claim.spec.storageClassName === undefined) return commandOn('patch', claim, '-p', JSON.stringify(patch));
   return templateCommands(view, claim, storageClassName) ?? recreateCommands(claim, [mergeArguments(patch)]);
+}
+
+/** Moves a claim that asks local-path for access from several nodes to a class of shared volumes. */
+function sharedClassCommands(view: ClusterView, claim: PersistentVolumeClaim): string {
+  const existing = view.list('StorageClass').find(({ provisioner }) => provisioner === sharedVolumes.provisioner);
+  const storageClassName = existing?.metadata.name ?? 'shared';
+  const enable = [
+    '# Access from several nodes needs the add-on shared. Enable it with a folder of one node, or with your NFS server:',
+    '# wherry addon enable shared --node=NODE',
+    '# wherry addon enable shared --server=ADDRESS --path=PATH',
+  ];
+  const change =
+    templateCommands(view, claim, storageClassName) ??
+    recreateCommands(claim, [mergeArguments({ spec: { storageClassName } })]);
+  return [...(existing ? [] : enable), change].join('\n');
 }
 
 /** Corrects the template of a claim, from which its StatefulSet would create the claim again with the same class. */

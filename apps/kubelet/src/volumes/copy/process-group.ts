@@ -22,8 +22,13 @@ export interface GroupOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Reads the output to its end. If the function fails, the program is killed. */
   readonly use?: (pipes: Pipes) => Promise<void>;
-  /** Exit codes, by default all, that count as success if all lines of the error output are harmless. */
-  readonly tolerate?: { readonly codes?: readonly number[]; isHarmless(line: string): boolean } | undefined;
+  readonly tolerate?: Tolerance | undefined;
+}
+
+/** Exit codes that count as success if all lines of the error output are harmless. */
+export interface Tolerance {
+  readonly codes: readonly number[];
+  isHarmless(line: string): boolean;
 }
 
 /** Runs a program in a process group that ends with the kubelet. Settles when all its processes have ended. */
@@ -70,8 +75,7 @@ export async function runGroup(
   if (code === 0) return;
   if (code === null) throw new Error(`${program} was killed by ${child.signalCode}`);
   if (code === notFoundCode) throw new Error(`${program} is not installed: install the package ${packages[program]}`);
-  const isTolerated = tolerate !== undefined && (tolerate.codes?.includes(code) ?? true);
-  if (isTolerated && serious === undefined) return;
+  if (serious === undefined && tolerate?.codes.includes(code)) return;
   throw new Error(shorten(serious ?? first ?? `${program} ended with exit code ${code}`));
 }
 

@@ -3,6 +3,7 @@ import { type Duplex, PassThrough, type Readable, Writable } from 'node:stream';
 import { Channel, writeIfOpen } from './channel.ts';
 import { checkFreeSpace } from './free-space.ts';
 import { readRecords, runGroup } from './process-group.ts';
+import { changesOfPod, withNode } from './rsync-errors.ts';
 import type { Survey } from './survey.ts';
 import { together } from './together.ts';
 
@@ -34,22 +35,12 @@ const localAttributes = ['security.selinux', 'security.evm', 'system.*', 'btrfs.
 /** Takes the place of ssh, and connects rsync to descriptor 3. Like ssh, it ends when the source has finished. */
 const remoteShell = `/bin/sh -c 'exec 5<&0 2> /dev/null; cat <&5 >&3 & exec cat <&3'`;
 
-/** ENOENT, ENXIO, EXDEV, ENOTDIR, EISDIR, EINVAL, ELOOP and ENODATA: a file was removed, replaced or truncated. */
-const errorsOfChanges = [2, 6, 18, 20, 21, 22, 40, 61];
-const changedMeanwhile = {
-  codes: [23, 24],
-  isHarmless(line: string): boolean {
-    const errno = / \((\d+)\)$/.exec(line)?.[1];
-    return errno === undefined || errorsOfChanges.includes(Number(errno));
-  },
-};
-
 /** Runs rsync once against the source. With `byChecksum`, returns the first file that differed and was copied again. */
 export async function pull(target: Target, pass: Pass): Promise<string | undefined> {
   const args = [...flagsOf(pass), 'source::volume/', `${await realpath(target.path)}/`];
   const stop = new AbortController();
   const signal = AbortSignal.any([target.signal, stop.signal]);
-  const channel = new Channel(await target.connect('v1.rsync'), 'source', signal);
+  const channel = new Channel(await target.connect(`v1.rsync.${target.isFinal ? 'final' : 'live'}`), 'source', signal);
   const fromSource = new PassThrough();
   let differing: string | undefined;
 
@@ -74,7 +65,7 @@ export async function pull(target: Target, pass: Pass): Promise<string | undefin
   async function runClient(failed: AbortSignal): Promise<void> {
     await runGroup('rsync', args, {
       signal: failed,
-      tolerate: target.isFinal ? undefined : changedMeanwhile,
+      tolerate: target.isFinal ? undefined : changesOfPod,
       async use({ input, output, extra }) {
         // Without "./", rsync takes a name that starts with # or ; for a comment.
         input.end((pass.files ?? []).map((file) => `./${file}\0`).join(''), 'latin1');
@@ -82,7 +73,12 @@ export async function pull(target: Target, pass: Pass): Promise<string | undefin
         extra.pipe(new Writable({ write: (chunk, _, done) => void channel.send(chunk).then(() => done()) }));
         differing = await firstCopiedFile(output);
       },
-    }).finally(() => fromSource.destroy());
+    })
+      .catch((error: Error) => {
+        failed.throwIfAborted();
+        throw new Error(withNode(error.message), { cause: error });
+      })
+      .finally(() => fromSource.destroy());
   }
 
   const timer = setInterval(guardSpace, spaceCheckMs);
@@ -100,6 +96,7 @@ function flagsOf({ source, byChecksum, files }: Pass): string[] {
   const stallSeconds = Math.min(maxStallSeconds, 600 + Math.ceil(source.sizeBytes / slowDiskBytesPerSecond));
   const flags = [
     `--rsh=${remoteShell}`,
+    '--blocking-io',
     `--timeout=${stallSeconds}`,
     '--archive',
     '--numeric-ids',

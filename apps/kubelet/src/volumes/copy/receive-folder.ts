@@ -49,7 +49,8 @@ export async function receiveFolder(options: ReceiveOptions): Promise<void> {
 }
 
 async function requestSurvey({ connect, isFinal, signal }: Target, marks: VerifiedMarks): Promise<SourceSurvey> {
-  const channel = new Channel(await connect(`v1.${isFinal ? 'final' : 'live'}.${marks.source}`), 'source', signal);
+  const request = `v1.survey.${isFinal ? 'final' : 'live'}.${marks.source}`;
+  const channel = new Channel(await connect(request), 'source', signal);
   try {
     const response = await readStream(channel.receive(), maxSurveyBytes, 'the source node sent invalid data');
     return parseSourceSurvey(response.toString());

@@ -5,6 +5,7 @@ import { writeFileAtomically } from '@wherry/basics';
 import { createMark, timeOfMark } from './change-mark.ts';
 import { Channel, writeIfOpen } from './channel.ts';
 import { flushFileSystem, runGroup } from './process-group.ts';
+import { changesOfPod, lacksCause } from './rsync-errors.ts';
 import type { Entry } from './scan-folder.ts';
 import { type SourceSurvey, surveyFolder } from './survey.ts';
 import { together } from './together.ts';
@@ -75,9 +76,10 @@ export async function sendFolder(options: SendOptions): Promise<void> {
 }
 
 async function serve(options: SendOptions, channel: Channel, fromTarget: Readable): Promise<void> {
-  if (options.request === 'v1.rsync') return runDaemon(options, channel, fromTarget);
-  const [, kind, lastMark] = /^v1\.(live|final)\.([\w-]{0,64})$/.exec(options.request) ?? [];
-  if (lastMark === undefined) throw new Error('the request is unknown: run the same version of Wherry on both nodes');
+  const [, task, kind, lastMark = ''] =
+    /^v1\.(survey|rsync)\.(live|final)\.?([\w-]{0,64})$/.exec(options.request) ?? [];
+  if (task === 'rsync') return runDaemon(options, channel, fromTarget, kind === 'final');
+  if (task === undefined) throw new Error('the request is unknown: run the same version of Wherry on both nodes');
   const survey = await surveySource(options, lastMark, kind === 'final');
   await channel.send(Buffer.from(JSON.stringify(survey)));
 }
@@ -102,17 +104,23 @@ function checkPathLength({ path }: Entry): void {
   throw new Error(`the path that starts with ${start} is longer than ${maxPathBytes} bytes: shorten or remove it`);
 }
 
-async function runDaemon(options: SendOptions, channel: Channel, fromTarget: Readable): Promise<void> {
+async function runDaemon(
+  options: SendOptions,
+  channel: Channel,
+  fromTarget: Readable,
+  isFinal: boolean,
+): Promise<void> {
   const file = join(options.workDir, 'rsyncd.conf');
   await writeFileAtomically(file, daemonConfiguration);
   await runGroup('rsync', ['--server', '--daemon', `--config=${file}`, '.'], {
     signal: options.signal,
     env: { VOLUME: await realpath(options.path) },
-    // The daemon reports its errors to the target's rsync, which knows more than the exit code shows.
-    tolerate: { isHarmless: () => false },
+    tolerate: isFinal ? undefined : changesOfPod,
     async use({ input, output }) {
       fromTarget.pipe(input);
       for await (const chunk of output) await channel.send(chunk);
     },
+  }).catch((error: Error) => {
+    if (!lacksCause(error.message)) throw error;
   });
 }

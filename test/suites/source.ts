@@ -38,7 +38,7 @@ export const sourceSuites: readonly Suite[] = [
     files: '{{apps/*/src,packages/*/src,test}/**/*.integration,docs/**/*}.test.ts',
     covers: ['**'],
     // The tests that copy volumes run only as root.
-    programs: process.getuid?.() === 0 ? ['rsync', 'getfattr:attr', 'setfacl:acl'] : [],
+    programs: process.getuid?.() === 0 ? ['rsync', 'getfattr:attr', 'setfacl:acl', 'python3', 'ps:procps'] : [],
     withoutRoot: true,
     workers: 3,
   },

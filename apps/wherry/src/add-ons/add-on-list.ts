@@ -23,6 +23,7 @@ export const addOns: readonly AddOn[] = [
   { name: 'dashboard', summary: 'Web page that shows the cluster', isDefault: false },
   { name: 'ingress', summary: 'Ingress controller (Traefik)', isDefault: false },
   { name: 'gateway', summary: 'Gateway API, served by the ingress controller', isDefault: false, needs: 'ingress' },
+  { name: 'shared', summary: 'StorageClass for ReadWriteMany, on NFS', isDefault: false },
 ].filter(({ name }) => existsSync(addOnManifestPath(name)));
 
 /** Returns an add-on, followed by the one that it needs. */

@@ -7,7 +7,7 @@ import { wherryAppsOf, type ManifestValues, renderManifest, readManifest } from 
 import { releaseUserObjects } from './release-user-objects.ts';
 import { manifestAndRecordedObjects, deleteAddOnObjects, updateAddOn } from './update-add-on.ts';
 
-export interface KeepAddOnsCurrentOptions extends Omit<ManifestValues, 'images' | 'withGatewayApi'> {
+export interface KeepAddOnsCurrentOptions extends Omit<ManifestValues, 'images' | 'withGatewayApi' | 'sharedExport'> {
   /** Names of the add-ons; all by default. */
   readonly names?: readonly string[];
   /** Waits until the image of an app is ready and returns its name. By default, the image in the manifest is used. */
@@ -80,6 +80,7 @@ async function valuesFor(
     dnsAddress: dnsAddress ?? before?.dnsAddress,
     volumeFolder: volumeFolder ?? before?.volumeFolder,
     images: { ...before?.images, ...Object.fromEntries(images) },
+    sharedExport: before?.sharedExport,
   };
 }
 
@@ -104,6 +105,8 @@ export async function applyAddOn(
     const message = 'the definitions of Gateway API are missing; install them with "wherry addon enable gateway"';
     return { messages: [message], failed: true };
   }
+  if (addOn.name === 'shared' && values.sharedExport === undefined)
+    return { messages: ['its export is not recorded; run "wherry addon enable shared"'], failed: true };
   const withGatewayApi = addOn.name === 'ingress' && (await canServeGatewayApi(client));
   const manifest = renderManifest(addOn, readManifest(addOn), { ...values, withGatewayApi });
   const { objects, ...outcome } = await updateAddOn(client, manifest, { addOn, record, force });

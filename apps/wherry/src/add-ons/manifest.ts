@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { findResourceByKind, splitApiVersion, type Resource } from '@wherry/api';
+import { exportAnnotations, type SharedExport } from '@wherry/api/shared-export';
 import { clone, isMap, type JsonMap, type KubeObject } from '@wherry/apimachinery';
 import { creationRank } from '@wherry/client/manifests';
 import { parseAllDocuments } from 'yaml';
@@ -17,6 +18,8 @@ export interface ManifestValues {
   readonly dnsAddress?: string | undefined;
   /** Folder on the nodes with the volumes of the StorageClass local-path. */
   readonly volumeFolder?: string | undefined;
+  /** The NFS export of the add-on `shared`. */
+  readonly sharedExport?: SharedExport | undefined;
   /** Whether Traefik serves Gateway API. Without the definitions and roles, its provider would log errors. */
   readonly withGatewayApi?: boolean | undefined;
 }
@@ -62,8 +65,17 @@ export function renderManifest(addOn: AddOn, manifest: readonly KubeObject[], va
       spec['clusterIP'] = values.dnsAddress;
     if (kind === 'StorageClass' && parameters?.['nodePath'] !== undefined && values.volumeFolder !== undefined)
       parameters['nodePath'] = values.volumeFolder;
-    return object;
+    return values.sharedExport === undefined ? object : withExport(object, values.sharedExport);
   });
+}
+
+function withExport(object: KubeObject, wanted: SharedExport): KubeObject {
+  if (object.kind === 'Service') object.metadata.annotations = exportAnnotations(wanted);
+  if (object.kind !== 'StorageClass') return object;
+  const { server, path, node } = wanted;
+  if (node === undefined) return Object.assign(object, { parameters: { server, path } });
+  // After a refusal, mount.nfs would try version 3, which needs further ports.
+  return Object.assign(object, { parameters: { server, path, node }, mountOptions: ['nfsvers=4.2'] });
 }
 
 /** Sorts objects in the order in which they can be created. Objects of equal rank keep the order of the manifest. */

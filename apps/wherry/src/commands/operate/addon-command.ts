@@ -14,7 +14,9 @@ import { readAddOnRecords, recordAddOnChoice } from '../../add-ons/add-on-record
 import { readGatewayProblem } from '../../add-ons/gateway/gateway-status.ts';
 import { installDefinitions, pinnedRelease } from '../../add-ons/gateway/install-definitions.ts';
 import { applyAddOn, removeAddOn } from '../../add-ons/keep-add-ons-current.ts';
-import { readManifest } from '../../add-ons/manifest.ts';
+import { type ManifestValues, readManifest } from '../../add-ons/manifest.ts';
+import { prepareExport, requireUnusedExport } from '../../add-ons/shared/choose-export.ts';
+import { readExportProblem, waitForExport } from '../../add-ons/shared/export-status.ts';
 import { waitForAddOn, readWorkloadStatuses } from '../../add-ons/workload-status.ts';
 import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import { adminClient } from '../admin-client.ts';
@@ -56,12 +58,20 @@ const enableCommand = defineCommand({
 Fields that you have changed on its objects are kept. The command prints them.
 
 The add-on "gateway" also enables "ingress". If the cluster lacks the definitions of Gateway API, the command downloads
-those of the release ${pinnedRelease.version} from GitHub and verifies their checksum.`,
+those of the release ${pinnedRelease.version} from GitHub and verifies their checksum.
+
+The add-on "shared" needs an NFS export: yours, with --nfs-server and --path, or one that Wherry sets up on a --node.`,
   examples: `# Install the ingress controller
 wherry addon enable ingress
 
 # Install Gateway API on a host without access to the Internet
 wherry addon enable gateway --definitions=standard-install.yaml
+
+# Keep shared volumes on a NAS
+wherry addon enable shared --nfs-server=192.168.1.5 --path=/volume1/cluster
+
+# Keep shared volumes on a disk of the node host2
+wherry addon enable shared --node=host2 --path=/mnt/data
 
 # Undo all changes that were made to the DNS server
 wherry addon enable dns --force-conflicts`,
@@ -73,6 +83,11 @@ wherry addon enable dns --force-conflicts`,
     'force-conflicts': bool(
       'Overwrite fields that other field managers have changed, and objects that the add-on did not create',
     ),
+    'nfs-server': string('For the add-on "shared": the address of your NFS server'),
+    node: string('For the add-on "shared": the node that exports a folder, if you have no NFS server'),
+    path: string(
+      'For the add-on "shared": the export of --nfs-server, or the directory of --node in which the folder is created (default: /var/lib)',
+    ),
     timeout: duration('The length of time to wait until the add-on is ready; zero means do not wait', waitMs),
   },
   run: async (invocation) => {
@@ -80,6 +95,9 @@ wherry addon enable dns --force-conflicts`,
     const addOn = findAddOn(invocation.args);
     const { definitions: source, 'force-conflicts': force } = flags;
     if (source !== '' && addOn.name !== 'gateway') throw new UsageError('--definitions is only for the add-on gateway');
+    const isShared = addOn.name === 'shared';
+    if (!isShared && (flags['nfs-server'] || flags.node || flags.path))
+      throw new UsageError('--nfs-server, --node and --path are only for the add-on shared');
     await using client = await adminClient(invocation, flags.home);
     await requireApi(client);
     if (addOn.name === 'gateway') {
@@ -87,14 +105,19 @@ wherry addon enable dns --force-conflicts`,
       for (const warning of warnings) err(`Warning: ${warning}\n`);
       if (release !== undefined) out(`definitions of Gateway API ${release} installed\n`);
     }
+    const warn = (message: string): void => err(`Warning: ${message}\n`);
+    const given = isShared ? { sharedExport: await prepareExport(client, addOn, flags, warn) } : {};
     const chosen = withNeededAddOn(addOn);
     for (const { name } of chosen.toReversed()) await recordAddOnChoice(client, name, true);
     // The pods of the needed add-on start last, when their roles exist. Changes of users to these pods are kept.
-    for (const one of chosen) await apply(client, one, { force: force && one === addOn, err });
+    for (const one of chosen) await apply(client, one, { force: force && one === addOn, err, given });
+    const limits = { timeoutMs: flags.timeout, signal: io.signal };
     if (flags.timeout > 0)
-      await waitForAddOn(client, addOn.name, { timeoutMs: flags.timeout, signal: io.signal }).catch((error: Error) => {
-        throw new CliError(`add-on ${addOn.name} is enabled, but not ready: ${error.message}`);
-      });
+      await (isShared ? waitForExport(client, limits) : waitForAddOn(client, addOn.name, limits)).catch(
+        (error: Error) => {
+          throw new CliError(`add-on ${addOn.name} is enabled, but not ready: ${error.message}`);
+        },
+      );
     out(`add-on ${addOn.name} enabled\n`);
   },
 });
@@ -105,7 +128,8 @@ const disableCommand = defineCommand({
   usage: 'NAME [flags]',
   description: `Delete the objects of an add-on. It stays disabled, also after "wherry up" and upgrades, until you enable it again.
 
-The definitions of Gateway API, and your routes and Gateways, are never deleted.`,
+The definitions of Gateway API, and your routes and Gateways, are never deleted. The add-on "shared" can be disabled only
+when it has no volumes, and deletes no files.`,
   flags: homeFlag,
   run: async (invocation) => {
     const { flags, err, out } = invocation;
@@ -116,6 +140,7 @@ The definitions of Gateway API, and your routes and Gateways, are never deleted.
     const dependent = addOns.find(({ name, needs }) => needs === addOn.name && recordOf(name).enabled === true);
     if (dependent !== undefined)
       throw new CliError(`add-on ${dependent.name} needs add-on ${addOn.name}; disable ${dependent.name} first`);
+    if (addOn.name === 'shared') await requireUnusedExport(client);
     await recordAddOnChoice(client, addOn.name, false);
     const record = { ...recordOf(addOn.name), enabled: false };
     const { messages, failed } = await removeAddOn(client, addOn, { record, values: record.applied?.values ?? {} });
@@ -142,10 +167,11 @@ export const addonCommand: CommandSpec = {
 async function apply(
   client: RestClient,
   addOn: AddOn,
-  { force, err }: { force: boolean; err: (text: string) => void },
+  { force, err, given }: { force: boolean; err: (text: string) => void; given?: ManifestValues },
 ): Promise<void> {
   const record = (await readAddOnRecords(client))(addOn.name);
-  const { messages, failed } = await applyAddOn(client, addOn, { record, values: record.applied?.values ?? {}, force });
+  const values = { ...record.applied?.values, ...given };
+  const { messages, failed } = await applyAddOn(client, addOn, { record, values, force });
   for (const message of messages) err(`Warning: ${message}\n`);
   if (failed) throw new CliError(`add-on ${addOn.name} could not be applied completely`);
 }
@@ -162,6 +188,7 @@ function findAddOn(args: readonly string[]): AddOn {
 
 /** Returns `ready`, or the number of ready pods with the reason why others are not. */
 async function describeStatus(client: RestClient, addOn: AddOn): Promise<string> {
+  if (addOn.name === 'shared') return (await readExportProblem(client))?.message ?? 'ready';
   const manifest = withNeededAddOn(addOn).flatMap(readManifest);
   const workloads = await readWorkloadStatuses(client, manifest);
   if (workloads.every(({ isDone }) => isDone)) return (await readGatewayProblem(client, manifest)) ?? 'ready';

@@ -62,6 +62,7 @@ const kubeletLayers = [
   'server',
   'shutdown',
   'backup-hooks',
+  'shared-export',
   'static-pods',
   'node',
   'options',

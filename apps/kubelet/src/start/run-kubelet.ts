@@ -38,6 +38,7 @@ import { RuntimeAvailability } from '../runtime/runtime-availability.ts';
 import { isConnectionError } from '../runtime/runtime-error.ts';
 import { readServingFiles } from '../server/serving-certificate.ts';
 import { startServers } from '../server/start-servers.ts';
+import { followSharedExport } from '../shared-export/follow-export.ts';
 import { followShutdown } from '../shutdown/follow-shutdown.ts';
 import { Logind } from '../shutdown/logind.ts';
 import { podShutdown } from '../shutdown/pod-shutdown.ts';
@@ -161,6 +162,8 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
 
   const maintainNetwork = await cluster.network.open(ownNode, signal);
   await Promise.all([cluster.started, serviceInformer.waitForSync(signal)]);
+  const settings = parseNetworkSettings(flags);
+  await followSharedExport(serviceInformer, { client, nodeName, rootDir: flags.rootDir, settings, log, signal });
   const podInformer = createPodInformer(client, nodeName, cluster);
   running.push(podInformer.run(signal));
   await podInformer.waitForSync(signal);

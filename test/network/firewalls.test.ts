@@ -76,3 +76,14 @@ test('with WireGuard, the remedy opens its port to all addresses, and not that o
   expect(sh('ufw status')).toMatch(/^51871\/udp +ALLOW +Anywhere/m);
   expect(arrives(nodeIp, 10_250)).toBe(false);
 });
+
+test('on the node that exports shared volumes, the remedy opens the port of NFS to the hosts', {
+  timeout,
+}, async () => {
+  onTestFinished(() => void sh('ufw --force reset'));
+  sh('ufw logging off; ufw --force enable');
+  expect(arrives(nodeIp, 2049)).toBe(false);
+  sh((await checkFirewall({ nodeIp, role: 'worker', cluster }, { exportsNfs: true }))[0]!.remedy!);
+  expect(arrives(nodeIp, 2049)).toBe(true);
+  expect(sh('ufw status')).not.toMatch(/^2049.*Anywhere/m);
+});

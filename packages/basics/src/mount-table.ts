@@ -11,6 +11,8 @@ export interface MountEntry {
   readonly root: string;
   /** The mount point, without symbolic links. */
   readonly path: string;
+  /** The type of the file system, such as ext4. */
+  readonly type: string;
   /** Whether new mounts below this one propagate to its copies in other mount namespaces, and back. */
   readonly isShared: boolean;
 }
@@ -27,7 +29,8 @@ export function parseMountTable(text: string): MountEntry[] {
     .map((line) => {
       const [id = '', parentId = '', device = '', root = '', path = '', , ...rest] = line.split(' ');
       const isShared = rest.slice(0, rest.indexOf('-')).some((field) => field.startsWith('shared:'));
-      return { id, parentId, device, root: unescapePath(root), path: unescapePath(path), isShared };
+      const type = rest[rest.indexOf('-') + 1] ?? '';
+      return { id, parentId, device, root: unescapePath(root), path: unescapePath(path), type, isShared };
     });
   return entries.reverse().sort((a, b) => b.path.length - a.path.length);
 }

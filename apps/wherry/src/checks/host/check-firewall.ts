@@ -23,6 +23,7 @@ const timeoutMs = 10_000;
 /** Checks the firewall for each IP family of a host. Without firewalld and ufw, it returns only problems. */
 export async function checkFirewall(
   host: NodeAddresses & Pick<Host, 'role' | 'cluster' | 'localControlPlanes'>,
+  { exportsNfs = false } = {},
 ): Promise<Finding[]> {
   const findings: Finding[] = [];
   for (const address of listAddresses(host)) {
@@ -35,7 +36,7 @@ export async function checkFirewall(
     const isRouted = !isAlone && host.cluster.podNetwork.backend === 'host-gw';
     const found = (await gatherFirewalld(address, ranges, isRouted)) ?? (await gatherUfw(ranges));
     const { backend } = host.cluster.podNetwork;
-    if (found !== undefined) findings.push(evaluateFirewall({ ...found, isAlone, backend }, host.role));
+    if (found !== undefined) findings.push(evaluateFirewall({ ...found, isAlone, backend, exportsNfs }, host.role));
     findings.push(...(await checkForwardChains(pods, (...args) => output('nft', ...args))));
   }
   return findings;

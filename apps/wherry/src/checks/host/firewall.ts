@@ -8,8 +8,9 @@ import { parseDestination } from './check-ranges.ts';
 export const acceptsAll = /^\s*target: ACCEPT$/m;
 const vxlanPort = '8472/udp';
 const kubeProxyPort = '10256/tcp';
+const nfsPort = '2049/tcp';
 /** These ports have no authentication, so only hosts of the cluster may use them. */
-const privatePorts = [kubeProxyPort, vxlanPort];
+const privatePorts = [kubeProxyPort, vxlanPort, nfsPort];
 /** Further ports of control planes: the apiserver, and the store for clients and for other members. */
 const controlPlanePorts = ['6443/tcp', '2379/tcp', '2380/tcp'];
 
@@ -28,6 +29,8 @@ export interface Firewall {
   readonly isAlone?: boolean;
   /** The backend of the pod network. Default: vxlan. */
   readonly backend?: string;
+  /** Whether the host exports the folder of shared volumes. */
+  readonly exportsNfs?: boolean;
   /** Only with host-gw: the state of firewalld's policy that forwards packets from hosts to pods. */
   readonly podPolicy?: 'absent' | 'incomplete' | 'complete' | undefined;
   /** ufw's rules that deny traffic, each with the entries of `allowed` that come before it. */
@@ -83,7 +86,7 @@ export function podPolicyOf({ podRange, hostRange }: Ranges): { name: string; ru
 
 function portsToOpen(firewall: Firewall, role: 'control-plane' | 'worker'): string[] {
   if (firewall.isAlone === true) return [];
-  const nodePorts = portsOfNode(firewall);
+  const nodePorts = [...portsOfNode(firewall), ...(firewall.exportsNfs === true ? [nfsPort] : [])];
   return role === 'worker' ? nodePorts : [...controlPlanePorts, ...nodePorts];
 }
 

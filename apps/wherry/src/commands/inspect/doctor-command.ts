@@ -9,6 +9,7 @@ import {
 import { gatherCisFacts } from '../../checks/cis/gather-cis.ts';
 import { checkBackups } from '../../checks/cluster/check-backups.ts';
 import { checkMembership } from '../../checks/cluster/check-membership.ts';
+import { checkSharedVolumes, missingNfsPrograms } from '../../checks/cluster/check-shared-volumes.ts';
 import { gatherClocks } from '../../checks/cluster/gather-clocks.ts';
 import { failOnProblems, withPlainErrors } from '../../checks/host-checks.ts';
 import { checkMachine, checkMachineForCluster } from '../../checks/host/check-list.ts';
@@ -34,6 +35,7 @@ import { Progress } from '../../host/progress.ts';
 import { requireRoot } from '../../host/requirements.ts';
 import { countControlPlanes } from '../../host/store-folders.ts';
 import { installNetworkPrograms, installNodePrograms } from '../../life-cycle/steps/install-missing.ts';
+import { installPrograms } from '../../runtimes/ensure-runtime.ts';
 import { givenRuntime, installMissingFlag, runtimeFlags } from '../flags.ts';
 import { outputFlags, printTable } from '../output.ts';
 
@@ -45,7 +47,7 @@ export const doctorCommand: CommandSpec = defineCommand({
 
 You can run the command before or after the host joins a cluster. It changes nothing, except with --install-missing. The
 exit code is 1 if a check fails (FAIL); warnings do not count. In a cluster, it also checks the certificates, and tries the
-cluster's DNS and the connections to the other nodes.
+cluster's DNS, the connections to the other nodes, and the export of shared volumes.
 
 With --cis, the command checks the running cluster and this host against the CIS Kubernetes Benchmark instead. Run it on
 each host.`,
@@ -112,6 +114,8 @@ async function installMissing(paths: ClusterPaths, endpoint: string, cluster: Cl
   const progress = new Progress();
   await installNodePrograms(paths, endpoint, progress);
   await installNetworkPrograms(cluster, progress);
+  const forNfs = await missingNfsPrograms(paths);
+  if (forNfs.length > 0) await progress.step('NFS programs', () => installPrograms(forNfs, progress));
 }
 
 function readKnownHost(paths: ClusterPaths): { host?: Host | undefined; isUp: boolean; findings: Finding[] } {
@@ -143,7 +147,8 @@ function hostOrDefaults(
 /** Only root can read the certificates and kubeconfigs, so other users get no findings. */
 async function checkAsMember(paths: ClusterPaths, isRecordReadable: boolean): Promise<Finding[]> {
   const host = isRecordReadable && process.getuid?.() === 0 ? findCompleteHost(paths) : undefined;
-  return host === undefined ? [] : await checkMembership(paths, host, new Date());
+  if (host === undefined) return [];
+  return (await Promise.all([checkMembership(paths, host, new Date()), checkSharedVolumes(paths, host)])).flat();
 }
 
 async function checkClocks(paths: ClusterPaths): Promise<Finding[]> {

@@ -2,7 +2,15 @@ import { existsSync, mkdirSync, readdirSync, statSync, utimesSync } from 'node:f
 import { basename, dirname, join, resolve } from 'node:path';
 import { type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
 import { writeFileAtomicallySync } from '@wherry/basics';
+import { exportRecordPath, isExportPath } from '@wherry/basics/nfs-export';
 import type { ClusterPaths } from '../paths.ts';
+import {
+  claimFileOf,
+  isExportedVolume,
+  listExportedFolders,
+  listExportedVolumes,
+  recordExportedVolume,
+} from './exported-volumes.ts';
 import { readJsonOrWarn } from './record-file.ts';
 
 /** Whether the kubelet could have created this directory for a claim of the StorageClass local-path. */
@@ -10,7 +18,7 @@ export function isClaimDirectory(path: string): boolean {
   return resolve(path) === path && /^pvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(basename(path));
 }
 
-/** Returns the local-path volumes of this host, the newest last. It needs no apiserver. */
+/** Returns the local-path volumes of this host and the shared ones that it exports, the newest last. It needs no apiserver. */
 export function listLocalVolumes(paths: ClusterPaths): VolumeRecord[] {
   const recorded = claimPathsIn(join(paths.kubeletRoot, volumeRecordsFolder))
     .sort((a, b) => statSync(a).mtimeMs - statSync(b).mtimeMs)
@@ -21,15 +29,19 @@ export function listLocalVolumes(paths: ClusterPaths): VolumeRecord[] {
   const names = new Set(recorded.map(({ path }) => basename(path)));
   // Volumes of older versions of the kubelet have no record.
   const unrecorded = claimPathsIn(join(paths.state, 'local-path')).filter((path) => !names.has(basename(path)));
-  return [...unrecorded.map((path) => ({ path, claim: '' })), ...recorded];
+  const shared = listExportedFolders(paths.kubeletRoot).flatMap(listExportedVolumes);
+  return [...unrecorded.map((path) => ({ path, claim: '' })), ...recorded, ...shared];
 }
 
 export function volumeRecordPath(paths: ClusterPaths, { path }: VolumeRecord): string {
+  if (isExportPath(path)) return exportRecordPath(paths.kubeletRoot, path);
+  if (isExportedVolume(path)) return claimFileOf(path);
   return join(paths.kubeletRoot, volumeRecordsFolder, basename(path));
 }
 
 /** Records a restored volume, so that backups find it before a pod has used it. Those of the kubelet count as newer. */
 export function recordRestoredVolume(paths: ClusterPaths, volume: VolumeRecord, ordinal: number): void {
+  if (isExportedVolume(volume.path)) return recordExportedVolume(paths.kubeletRoot, volume, ordinal);
   const file = volumeRecordPath(paths, volume);
   if (existsSync(file)) return;
   mkdirSync(paths.state, { recursive: true });

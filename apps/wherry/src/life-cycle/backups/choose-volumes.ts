@@ -4,6 +4,7 @@ import { CliError } from '@wherry/command-line';
 import { missingDataProblem } from '../../checks/cluster/check-backups.ts';
 import { evictionThresholdBytes } from '../../checks/eviction-check.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
+import { listExportedFolders } from '../../host/files/exported-volumes.ts';
 import { describeVolume, listLocalVolumes } from '../../host/files/local-volumes.ts';
 import { realPathOf } from '../../host/files/mounts.ts';
 import { findCompleteHost } from '../../host/host.ts';
@@ -13,7 +14,11 @@ import type { ClusterPaths } from '../../host/paths.ts';
 export function chooseVolumes(paths: ClusterPaths, folder: string, claim?: string): VolumeRecord[] {
   const problem = missingDataProblem(paths);
   if (problem !== undefined) throw new CliError(problem);
-  const volumes = selectByClaim(listLocalVolumes(paths), claim, 'this host');
+  // The names of shared volumes are on their disk. Without it, their folder stands for them and is reported as missing.
+  const missing = listExportedFolders(paths.kubeletRoot).flatMap((path) =>
+    existsSync(path) ? [] : { path, claim: '' },
+  );
+  const volumes = selectByClaim([...listLocalVolumes(paths), ...missing], claim, 'this host');
   for (const volume of volumes) {
     if (existsSync(volume.path) && `${realPathOf(folder)}/`.startsWith(`${realPathOf(volume.path)}/`))
       throw new CliError(`${folder} is inside ${describeVolume(volume)}, so the backup would contain itself`);

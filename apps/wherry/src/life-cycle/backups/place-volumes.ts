@@ -1,7 +1,17 @@
-import { persistentVolumeClaims, persistentVolumes, volumeAnnotations, type VolumeRecord } from '@wherry/api';
+import { existsSync } from 'node:fs';
+import {
+  persistentVolumeClaims,
+  persistentVolumes,
+  type Pod,
+  pods,
+  sharedVolumes,
+  volumeAnnotations,
+  type VolumeRecord,
+} from '@wherry/api';
 import { shellWord } from '@wherry/basics';
 import { isStatusReason } from '@wherry/command-line';
 import { failOnProblems } from '../../checks/host-checks.ts';
+import { isExportedVolume } from '../../host/files/exported-volumes.ts';
 import { describeVolume, isClaimDirectory, listLocalVolumes } from '../../host/files/local-volumes.ts';
 import { findCompleteHost } from '../../host/host.ts';
 import { openHostClient } from '../../host/kubeconfigs/api-problem.ts';
@@ -59,8 +69,35 @@ export async function placeVolumes(paths: ClusterPaths, manifest: BackupManifest
     else warnings.push(...unusedWarnings(target, place));
   }
   if (elsewhere.length === targets.length) failOnProblems(elsewhere);
+  const shared = host === undefined ? [] : targets.filter(({ path }) => isExportedVolume(path) && existsSync(path));
+  for (const target of shared) warnings.push(...(await requireNoPods(paths, target, signal)));
   for (const warning of [...elsewhere, ...warnings]) new Progress().warn(warning);
   return targets;
+}
+
+/**
+ * The mounts of a shared volume can be on any node, so only the API knows them. Returns a warning if it cannot be asked.
+ * @throws {CliError} if a pod uses the volume
+ */
+async function requireNoPods(paths: ClusterPaths, target: Target, signal: AbortSignal): Promise<string[]> {
+  const [namespace, claimName = ''] = target.claim.split('/');
+  const name = describeVolume(target);
+  let running: readonly Pod[];
+  try {
+    await using client = openHostClient(paths);
+    const fieldSelector = 'spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed';
+    running = (await client.resource(pods).list({ namespace, fieldSelector, signal })).items;
+  } catch (error) {
+    const reason = isStatusReason(error, 'Forbidden') ? 'it is a worker' : (error as Error).message;
+    return [
+      `this host cannot tell whether pods use ${name}: ${reason}. Running pods keep the old data until you delete them`,
+    ];
+  }
+  const user = running.find(({ spec }) =>
+    spec.volumes?.some((one) => one.persistentVolumeClaim?.claimName === claimName),
+  );
+  if (user !== undefined) failOnProblems([`${name} is in use by the pod ${user.metadata.name}; stop its pods first`]);
+  return [];
 }
 
 function unusedWarnings(target: Target, { path, doubt }: Place): string[] {
@@ -83,9 +120,10 @@ async function askCluster(paths: ClusterPaths, claim: string, signal: AbortSigna
     const { volumeName } = (await client.resource(persistentVolumeClaims).get(name, { namespace, signal })).spec;
     if (!volumeName) return {};
     const { metadata, spec } = await client.resource(persistentVolumes).get(volumeName, { signal });
-    const path = spec.hostPath?.path ?? spec.local?.path;
+    const exporter = metadata.annotations?.[sharedVolumes.nodeAnnotation];
+    const path = exporter === undefined ? (spec.hostPath ?? spec.local)?.path : spec.nfs?.path;
     if (path === undefined || !isClaimDirectory(path)) return {};
-    return { path, node: metadata.annotations?.[volumeAnnotations.selectedNode] };
+    return { path, node: exporter ?? metadata.annotations?.[volumeAnnotations.selectedNode] };
   } catch (error) {
     if (isStatusReason(error, 'NotFound')) return {};
     throw error;

@@ -6,7 +6,8 @@ import { CliError } from '@wherry/command-line';
 import { missingDataProblem } from '../../checks/cluster/check-backups.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';
 import { describeVolume, isClaimDirectory, recordRestoredVolume } from '../../host/files/local-volumes.ts';
-import { mountPoints, realPathOf } from '../../host/files/mounts.ts';
+import { isExportedVolume } from '../../host/files/exported-volumes.ts';
+import { isLink, mountPoints, realPathOf } from '../../host/files/mounts.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { type BackupManifest, readEntries, verifyBackup, volumeEntry } from '../../store/backups/archive.ts';
@@ -94,6 +95,8 @@ function retryAdvice(paths: ClusterPaths, file: string, { claim }: Target, overw
 
 function targetProblems(target: Target, overwrite: boolean): string[] {
   if (!isClaimDirectory(target.path)) return [`${JSON.stringify(target.path)} is not the directory of a volume`];
+  // Root on any node can create a link in the export.
+  if (isExportedVolume(target.path) && isLink(target.path)) return [`${target.path} is a link; remove it first`];
   const path = realPathOf(target.path);
   const name = describeVolume(target);
   if (path === undefined) return [];

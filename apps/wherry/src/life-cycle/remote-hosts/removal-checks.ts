@@ -1,4 +1,11 @@
-import { isNodeReady, matchesNodeSelectorTerm, type Node, type PersistentVolume, type Pod } from '@wherry/api';
+import {
+  isNodeReady,
+  matchesNodeSelectorTerm,
+  type Node,
+  type PersistentVolume,
+  type Pod,
+  sharedVolumes,
+} from '@wherry/api';
 import type { MemberHealth } from '../../store/check-store.ts';
 import { hasMajority, namesOf } from '../../store/majority.ts';
 
@@ -52,7 +59,8 @@ export function strandedVolumes({ nodeName, nodes, volumes, pods }: RemovalFacts
     const isPinned = reaches(node) && !others.some(reaches);
     // A directory has its data where its pod runs, even if the volume allows other nodes.
     const isUsedDirectory = (spec.hostPath ?? spec.local) !== undefined && usedClaims.has(claim);
-    return isPinned || isUsedDirectory ? `${metadata.name} (claim ${claim})` : [];
+    const isExported = metadata.annotations?.[sharedVolumes.nodeAnnotation] === nodeName;
+    return isPinned || isExported || isUsedDirectory ? `${metadata.name} (claim ${claim})` : [];
   });
 }
 

@@ -50,7 +50,7 @@ export async function removeNetworkRules(): Promise<string | void> {
   for (const family of [4, 6] as const)
     for (const backend of ['nft', 'legacy'] as const) await removeKubeletChains(family, backend);
   const nft = await Nftables.openIfAvailable();
-  for (const table of ['ip wherry', 'ip6 wherry'] as const) await nft?.deleteTable(table);
+  for (const table of ['ip wherry', 'ip6 wherry', 'inet wherry-nfs'] as const) await nft?.deleteTable(table);
 }
 
 /** With nftables, the kubelet opens the firewalls of other programs in both backends of iptables. */

@@ -1,6 +1,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellWord } from '@wherry/basics';
+import { NfsExport } from '@wherry/basics/nfs-export';
 import { CliError } from '@wherry/command-line';
 import { multiHostConflict } from '../../checks/host-checks.ts';
 import { daemonNames } from '../../config/extra-args.ts';
@@ -23,6 +24,7 @@ import { openHostRuntime } from '../../runtimes/open-runtime.ts';
 import { restoreSysctls } from '../steps/sysctls.ts';
 import { removeContainers, removeNetworkRules, removePodNetworkInterfaces, removePodCgroups } from './clean-host.ts';
 import { type RemovalOptions, removeFiles, removeRunFiles } from './remove-files.ts';
+import { detachSilentNfs, findNfsVolumes } from './silent-nfs.ts';
 import { type Leftovers, formatLeftovers } from './volume-data.ts';
 
 const logindSetting = '/run/systemd/logind.conf.d/zz-wherry-kubelet.conf';
@@ -53,6 +55,8 @@ export function stopDaemons(step: Step, paths: ClusterPaths): Promise<void> {
  * @returns false if containers may remain, because the runtime does not answer
  */
 export async function undoHostChanges(step: Step, paths: ClusterPaths, runtimeEndpoint: string): Promise<boolean> {
+  const nfsVolumes = findNfsVolumes(paths);
+  if (nfsVolumes.length > 0) await step('NFS volumes', () => detachSilentNfs(nfsVolumes));
   const runtime = await openHostRuntime(runtimeEndpoint);
   if (runtime !== undefined) {
     await step('containers', () => removeContainers(runtime, paths));
@@ -66,6 +70,8 @@ export async function undoHostChanges(step: Step, paths: ClusterPaths, runtimeEn
     removeKubeletLink(paths);
     return await unmountVolumes(paths);
   });
+  const nfsExport = new NfsExport(paths.kubeletRoot);
+  if (nfsExport.exists) await step('NFS export', () => nfsExport.remove());
   await step('kernel settings', () => restoreSysctls(paths));
   return runtime !== undefined;
 }

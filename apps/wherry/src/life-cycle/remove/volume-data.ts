@@ -1,6 +1,8 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
+import { exportRecordPath, exportRecordsFolder } from '@wherry/basics/nfs-export';
+import { claimFileOf, listExportedFolders, listExportedVolumes } from '../../host/files/exported-volumes.ts';
 import { isClaimDirectory } from '../../host/files/local-volumes.ts';
 import { mountPoints, realPathOf, listEntries, removeIfEmpty, isLink } from '../../host/files/mounts.ts';
 
@@ -31,7 +33,8 @@ interface CleanupOptions {
   deleteVolumes: boolean;
   mounts: readonly string[];
   recorded: readonly RecordedVolume[];
-  recordsFolder: string;
+  /** The folders that the search leaves out, because they are cleaned up separately. */
+  skipped: readonly string[];
   /** Default folder of the StorageClass local-path. */
   localPath: string | undefined;
 }
@@ -45,10 +48,15 @@ interface CleanupOptions {
 export function cleanUpVolumes(state: string, deleteVolumes: boolean, root = ''): Leftovers {
   const folder = realPathOf(state);
   if (folder === undefined) return { volumes: [], others: [] };
-  const recordsFolder = join(folder, 'kubelet', volumeRecordsFolder);
-  const recorded = readRecords(recordsFolder, root);
+  const kubeletRoot = join(folder, 'kubelet');
+  const recordsFolder = join(kubeletRoot, volumeRecordsFolder);
+  const recordFolders = [recordsFolder, join(kubeletRoot, exportRecordsFolder)];
+  const exported = listExportedFolders(kubeletRoot);
+  const shared = exported.flatMap(listExportedVolumes).map((one) => ({ ...one, file: claimFileOf(one.path) }));
+  const recorded = [...readRecords(recordsFolder, root), ...shared];
   const localPath = realPathOf(join(folder, 'local-path'));
-  const options = { deleteVolumes, mounts: mountPoints(), recorded, recordsFolder, localPath };
+  const skipped = [...recordFolders, ...exported.map((path) => dirname(path))];
+  const options = { deleteVolumes, mounts: mountPoints(), recorded, skipped, localPath };
   const left = cleanUpFolder(folder, options, maxDepth);
   const found = new Set(left.volumes.map(({ path }) => path));
   for (const { path } of recorded) {
@@ -57,7 +65,12 @@ export function cleanUpVolumes(state: string, deleteVolumes: boolean, root = '')
   }
   const kept = new Set(left.volumes.map(({ path }) => path));
   for (const { path, file } of recorded) if (!kept.has(path)) rmSync(file, { force: true });
-  for (const path of [recordsFolder, dirname(recordsFolder)]) if (existsSync(path)) removeIfEmpty(path, options.mounts);
+  for (const path of exported.filter((one) => listExportedVolumes(one).length === 0)) {
+    if (existsSync(path) && !removeIfEmpty(path, options.mounts)) left.others.push(path);
+    if (existsSync(dirname(path))) removeIfEmpty(dirname(path), options.mounts);
+    rmSync(exportRecordPath(kubeletRoot, path), { force: true });
+  }
+  for (const path of [...recordFolders, kubeletRoot]) if (existsSync(path)) removeIfEmpty(path, options.mounts);
   if (!isLink(state)) removeIfEmpty(folder, options.mounts);
   return left;
 }
@@ -89,7 +102,7 @@ function cleanUpFolder(folder: string, options: CleanupOptions, depth: number): 
   const left: Leftovers = { volumes: [], others: [] };
   for (const name of listEntries(folder, options.mounts).toSorted()) {
     const path = join(folder, name);
-    if (path === options.recordsFolder) continue;
+    if (options.skipped.includes(path)) continue;
     // Volumes of older versions of the kubelet have no record.
     const isUnrecorded = folder === options.localPath && isClaimDirectory(path);
     if (isUnrecorded || claimOf(path, options) !== undefined) {
@@ -116,7 +129,7 @@ function cleanUpSubfolder(path: string, options: CleanupOptions, depth: number):
 
 function keepOrDelete(path: string, options: CleanupOptions): VolumeData[] {
   const isMounted = options.mounts.some((mount) => mount === path || mount.startsWith(`${path}/`));
-  if (!options.deleteVolumes || isMounted) return [{ path, claim: claimOf(path, options), isMounted }];
+  if (!options.deleteVolumes || isMounted) return [{ path, claim: claimOf(path, options) || undefined, isMounted }];
   rmSync(path, { recursive: true, force: true });
   return [];
 }

@@ -9,7 +9,7 @@ export const networkSuites: readonly Suite[] = [
     files: 'test/network/*.test.ts',
     covers: [
       'apps/kube-proxy',
-      'apps/kubelet/src/network',
+      'apps/kubelet/src/{network,shared-export}',
       'packages/{nftables,node-iptables}',
       'apps/wherry/src/checks',
     ],

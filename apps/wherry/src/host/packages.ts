@@ -17,6 +17,8 @@ const packageNames = {
   'iptables-restore': { 'apt-get': 'iptables', dnf: 'iptables-nft', pacman: 'iptables' },
   'ip6tables-restore': { 'apt-get': 'iptables', dnf: 'iptables-nft', pacman: 'iptables' },
   nft: { 'apt-get': 'nftables', dnf: 'nftables', pacman: 'nftables' },
+  'mount.nfs': { 'apt-get': 'nfs-common', dnf: 'nfs-utils', pacman: 'nfs-utils' },
+  exportfs: { 'apt-get': 'nfs-kernel-server', dnf: 'nfs-utils', pacman: 'nfs-utils' },
   ipvsadm: { 'apt-get': 'ipvsadm', dnf: 'ipvsadm', pacman: 'ipvsadm' },
   ip: { 'apt-get': 'iproute2', dnf: 'iproute', pacman: 'iproute2' },
   nsenter: { 'apt-get': 'util-linux', dnf: 'util-linux', pacman: 'util-linux' },

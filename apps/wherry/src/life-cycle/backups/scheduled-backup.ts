@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { VolumeRecord } from '@wherry/api';
 import { checkOnlyRootCanWrite, type ProgramError, runProgram } from '@wherry/basics';
 import { addBackup, identifyCluster, snapshotStatus } from '@wherry/store/backup';
@@ -124,6 +124,7 @@ async function runCommand(command: string, backup: string): Promise<void> {
 /** Returns the name of the newest backup of each volume. */
 async function findLastCopies({ directory, member }: BackupSchedule, volumes: VolumeRecord[]): Promise<string[]> {
   const names: string[] = [];
+  const seen = new Set<string>();
   const wanted = new Set(volumes.map(({ path }) => path));
   for (const { name } of await findScheduledBackups(directory, member, true)) {
     if (wanted.size === 0) break;
@@ -131,7 +132,9 @@ async function findLastCopies({ directory, member }: BackupSchedule, volumes: Vo
       new Progress().warn(`the backup ${name} cannot be read: ${message}`),
     );
     for (const { path } of manifest?.volumes ?? []) {
-      if (wanted.has(path)) names.push(name);
+      // A missing export stands for all shared volumes in it.
+      if (wanted.has(path) || (wanted.has(dirname(path)) && !seen.has(path))) names.push(name);
+      seen.add(path);
       wanted.delete(path);
     }
   }

@@ -42,14 +42,12 @@ const node = (name: string, status: 'True' | 'Unknown') => ({
   status: { conditions: [{ type: 'Ready', status }] },
 });
 const createClass = (parameters: Record<string, string>) =>
-  cluster.client
-    .resource(storageClasses)
-    .create({
-      metadata: { name: 'shared' },
-      provisioner: sharedVolumes.provisioner,
-      parameters,
-      mountOptions: ['vers=4'],
-    });
+  cluster.client.resource(storageClasses).create({
+    metadata: { name: 'shared' },
+    provisioner: sharedVolumes.provisioner,
+    parameters,
+    mountOptions: ['vers=4'],
+  });
 const getVolume = () => cluster.client.resource(persistentVolumes).get(volume);
 const deleteClaim = () => cluster.client.resource(persistentVolumeClaims).delete('data', { namespace });
 const key = () => `${sharedVolumes.removalAnnotationPrefix}${volume}`;

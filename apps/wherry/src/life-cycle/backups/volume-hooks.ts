@@ -1,8 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { backupHooks, type HookedVolumes, type VolumeRecord } from '@wherry/api';
-import { humanDuration } from '@wherry/basics';
-import { isMountedAnywhere } from '../../host/files/local-volumes.ts';
+import { humanDuration, isMountedAnywhere } from '@wherry/basics';
 import { realPathOf } from '../../host/files/mounts.ts';
 import { readJsonOrWarn } from '../../host/files/record-file.ts';
 import type { ClusterPaths } from '../../host/paths.ts';

@@ -1,0 +1,105 @@
+import { hash, randomUUID } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { PassThrough } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { persistentVolumes, volumeMove } from '@wherry/api';
+import { packVolume } from '@wherry/basics/volume-tar';
+import { createLogger } from '@wherry/daemon';
+import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { VolumeMover } from './volume-mover.ts';
+
+const log = createLogger('test-moves');
+log.level = 'silent';
+const { signal } = new AbortController();
+let cluster: TestApiserver;
+let dir: string;
+let name: string;
+let mover: VolumeMover;
+let archive: Buffer;
+
+beforeAll(async () => {
+  cluster = await startTestApiserver();
+});
+afterAll(() => cluster.close());
+beforeEach(async () => {
+  dir = mkdtempSync(`${tmpdir()}/moves-`);
+  name = `pvc-${randomUUID()}`;
+  mover = new VolumeMover({ client: cluster.client, log, nodeName: 'b', rootDir: dir, evictionBytes: () => 0 });
+  writeFileSync(`${dir}/file`, 'saved');
+  archive = await buffer(packVolume(dir, (problem) => expect.fail(problem)));
+  await cluster.client.resource(persistentVolumes).create({
+    metadata: { name },
+    spec: { accessModes: ['ReadWriteOnce'], capacity: { storage: '1Gi' }, hostPath: { path: `${dir}/disk/${name}` } },
+  });
+  await record('copying');
+  return () => rmSync(dir, { recursive: true });
+});
+
+const folders = () => readdirSync(`${dir}/disk`);
+const annotate = (annotations: object) =>
+  cluster.client.resource(persistentVolumes).patch(name, { metadata: { annotations } }, { type: 'merge' });
+
+function record(step: string, secret = 'first') {
+  const move = { version: 1, id: '1', step, from: 'a', to: 'b', secretHash: hash('sha256', secret) };
+  return annotate({ [volumeMove.annotation]: JSON.stringify(move) });
+}
+
+async function run(
+  task: string,
+  { folder = name, secret = 'first', stream = new PassThrough().end(archive), onProgress = () => {} } = {},
+) {
+  const query = new URLSearchParams({ size: String(archive.length), sha256: hash('sha256', archive) });
+  return (await mover.accept(folder, task, secret))({ stream, query, signal, onProgress });
+}
+
+test('a task needs the secret, the step and the side of the recorded move', async () => {
+  await expect(run('unpack', { secret: '' })).rejects.toThrow('another command');
+  for (const task of ['send', 'activate', 'constructor']) await expect(run(task)).rejects.toThrow('has no such task');
+  await expect(run('remove', { folder: '..' })).rejects.toThrow('not the name of a provisioned volume');
+  await annotate({ [volumeMove.annotation]: null });
+  await expect(run('unpack')).rejects.toThrow('is not being moved');
+  expect(readdirSync(dir)).toEqual(['file']);
+});
+
+test('data gets the path of the volume at the switch, loses it when it is outdated, and can then be removed', async () => {
+  await run('unpack');
+  expect(folders()).toEqual([`${name}.incoming`]);
+  await expect(run('remove', { folder: folders()[0] })).rejects.toThrow('is being moved');
+  await record('switching');
+  await run('activate');
+  await run('activate');
+  await mover.setStaleFoldersAside(signal);
+  expect(folders()).toEqual([name]);
+  await expect(run('remove')).rejects.toThrow('is not a folder that a move has left');
+  await annotate({ [volumeMove.staleNodesAnnotation]: 'b' });
+  await mover.setStaleFoldersAside(signal);
+  expect(readFileSync(`${dir}/disk/${folders()[0]}/file`, 'utf8')).toBe('saved');
+  await run('remove', { folder: folders()[0] });
+  expect(folders()).toEqual([]);
+});
+
+test('a folder that the target has already is neither replaced nor renamed', async () => {
+  mkdirSync(`${dir}/disk/${name}`, { recursive: true });
+  await expect(run('unpack')).rejects.toThrow('exists on this node already');
+  await run('clean-up');
+  expect(folders()).toEqual([name]);
+});
+
+test('an archive that ends early is an error', async () => {
+  const stream = new PassThrough().end(archive.subarray(0, -1024));
+  await expect(run('unpack', { stream })).rejects.toThrow('did not arrive completely');
+});
+
+test('a later run ends the task of a command that has fallen silent', async () => {
+  const stream = new PassThrough();
+  stream.write(archive.subarray(0, 512));
+  const began = Promise.withResolvers<void>();
+  const first = run('unpack', { stream, onProgress: began.resolve }).catch((error: Error) => error);
+  await began.promise;
+  await record('copying', 'second');
+  await run('unpack', { secret: 'second' });
+  expect(await first).toMatchObject({ name: 'AbortError' });
+  expect(readdirSync(`${dir}/disk/${name}.incoming/data`)).toEqual(['file']);
+});

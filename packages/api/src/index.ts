@@ -58,12 +58,15 @@ export {
 } from './logic/conditions.ts';
 export { formatTimeInZone, isTimeZone, nextCronTime, parseCronSchedule, type CronSchedule } from './logic/cron.ts';
 export { isForbiddenKubeletLabel } from './logic/kubelet-labels.ts';
+export * from './logic/backup-hooks.ts';
 export { addOnNames } from './logic/add-ons.ts';
 export { loadBalancer, loadBalancerSource, type LoadBalancerSource } from './logic/load-balancer.ts';
 export { localPath, volumeRecordsFolder, type VolumeRecord } from './logic/local-path.ts';
 export * from './logic/shared-volumes.ts';
 export * from './logic/volume-backup.ts';
 export * from './logic/volume-folders.ts';
+export * from './logic/volume-move.ts';
+export * from './logic/volume-nodes.ts';
 export * from './logic/volume-size-limit.ts';
 export {
   canRestartAllContainers,

@@ -3,6 +3,7 @@ import { deepEqual } from '@wherry/apimachinery';
 import { familyOf, retry } from '@wherry/basics';
 import { EventRecorder, followServers, Informer, RestClient } from '@wherry/client';
 import { requestMetrics } from '@wherry/daemon/metrics';
+import { followBackupHooks, resumeBackupHooks } from '../backup-hooks/follow-hooks.ts';
 import { CertificateFiles } from '../bootstrap/certificate-files.ts';
 import { registerCertificateMetrics } from '../bootstrap/certificate-metrics.ts';
 import { openClientCredentials, type ClientCredentials } from '../bootstrap/client-credentials.ts';
@@ -37,6 +38,7 @@ import { RuntimeAvailability } from '../runtime/runtime-availability.ts';
 import { isConnectionError } from '../runtime/runtime-error.ts';
 import { readServingFiles } from '../server/serving-certificate.ts';
 import { startServers } from '../server/start-servers.ts';
+import { followSharedExport } from '../shared-export/follow-export.ts';
 import { followShutdown } from '../shutdown/follow-shutdown.ts';
 import { Logind } from '../shutdown/logind.ts';
 import { podShutdown } from '../shutdown/pod-shutdown.ts';
@@ -44,6 +46,7 @@ import { isMirrorPod } from '../static-pods/mirror-pods.ts';
 import { LocalPathCleaner } from '../volumes/disk/local-path.ts';
 import { VolumeRecords } from '../volumes/disk/volume-records.ts';
 import { keepVolumesExpanded } from '../volumes/expand-volumes.ts';
+import { SharedFolderCleaner } from '../volumes/nfs/shared-cleaner.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import type { PodManager } from '../worker/pod-manager.ts';
 
@@ -95,6 +98,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   await Promise.all([
     network.run(signal),
     acceptDevicePlugins(context, parts.devices),
+    started.then(() => resumeBackupHooks(parts)),
     started.then((followManifests) => followManifests()),
     started.then(() => followRuntime({ runtime, containerCache, availability, nodeName, log, changed }, signal)),
     runRelistLoop(relist, { periodMs: options.relistPeriod, health: context.health, log }, signal),
@@ -135,6 +139,13 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
   }
   const ownNode = createNodeInformer(context, client, observer, nodeName, changed);
   ownNode.addHandler({ onAdd: (own) => csi.followNode(own), onUpdate: (_, own) => csi.followNode(own) });
+  ownNode.addHandler({
+    onAdd: () => void parts.mover.setStaleFoldersAside(signal),
+    onUpdate: (before, own) => {
+      // A node that was cut off loses its taints when it returns.
+      if (!deepEqual(before.spec.taints, own.spec.taints)) void parts.mover.setStaleFoldersAside(signal);
+    },
+  });
   const lease = { name: nodeName, uid: () => node.metadata.uid ?? '' };
   const pluginHandlers = new Map<string, PluginHandler>([
     ['CSIPlugin', (...plugin) => csi.register(...plugin)],
@@ -151,10 +162,13 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
 
   const maintainNetwork = await cluster.network.open(ownNode, signal);
   await Promise.all([cluster.started, serviceInformer.waitForSync(signal)]);
+  const settings = parseNetworkSettings(flags);
+  await followSharedExport(serviceInformer, { client, nodeName, rootDir: flags.rootDir, settings, log, signal });
   const podInformer = createPodInformer(client, nodeName, cluster);
   running.push(podInformer.run(signal));
   await podInformer.waitForSync(signal);
   await manager.synced();
+  followBackupHooks(parts, podInformer, ownNode, signal);
   running.push(maintainNetwork(), mirrors.run(signal), reclaimNodeResources(context, { ...cluster, changed }));
   running.push(keepVolumesExpanded(parts, () => manager.activePods, signal));
   running.push(acceptMonitoringAgents(context, parts.devices, manager));
@@ -284,9 +298,11 @@ function createNodeInformer(
 ): Informer<Node> {
   const informer = new Informer(client, nodes, { fieldSelector: `metadata.name=${nodeName}` });
   const localPaths = new LocalPathCleaner(client, log, new VolumeRecords(flags.rootDir));
+  const sharedFolders = new SharedFolderCleaner(client, log, flags.rootDir);
   const follow = (own: Node): void => {
     observer.node = own;
     localPaths.follow(own);
+    sharedFolders.follow(own);
   };
   informer.addHandler({
     onAdd: follow,

@@ -1,4 +1,11 @@
-import { lastBackupTimeOf, type PersistentVolume, type PersistentVolumeClaim, type VolumeFolder } from '@wherry/api';
+import {
+  lastBackupTimeOf,
+  replacementOf,
+  volumeMoveOf,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type VolumeFolder,
+} from '@wherry/api';
 import { localPathNodeOf, usedVolumesOf, type NodeFolder } from '@wherry/api/volume-usage';
 
 type Sizes = Pick<VolumeFolder, 'usedBytes' | 'countTime' | 'capacityBytes' | 'availableBytes' | 'freeBytes'>;
@@ -7,7 +14,7 @@ type Sizes = Pick<VolumeFolder, 'usedBytes' | 'countTime' | 'capacityBytes' | 'a
 export interface VolumeRow extends Sizes {
   readonly namespace: string;
   readonly claim: string;
-  /** The phase of the claim or the volume, or one of Missing, Old, Incoming, Stale and Orphaned. */
+  /** The phase of the claim or the volume, or one of Moving, Missing, Old, Incoming, Stale and Orphaned. */
   readonly status: string;
   readonly volume?: string | undefined;
   readonly node?: string | undefined;
@@ -20,9 +27,10 @@ export interface VolumeRow extends Sizes {
 /** Returns a row for each claim, for each volume whose claim is gone, and for each folder that no volume uses. */
 export function volumeRowsOf(
   claims: readonly PersistentVolumeClaim[],
-  volumes: readonly PersistentVolume[],
+  stored: readonly PersistentVolume[],
   folders: readonly NodeFolder[],
 ): VolumeRow[] {
+  const volumes = withoutReplacementRecords(stored);
   const volumesByName = new Map(volumes.map((volume) => [volume.metadata.name, volume]));
   const used = new Map(usedVolumesOf(volumes, folders).map(({ volume, folder }) => [volume, folder]));
   // An owner can reuse the folder of a deleted volume in a PersistentVolume with another name.
@@ -30,7 +38,7 @@ export function volumeRowsOf(
   const unclaimed = new Set(volumes);
   const rows: VolumeRow[] = [];
   for (const { metadata, spec, status } of claims) {
-    const volume = status?.phase === 'Bound' ? volumesByName.get(spec.volumeName ?? '') : undefined;
+    const volume = status?.phase === 'Pending' ? undefined : volumesByName.get(spec.volumeName ?? '');
     if (volume !== undefined) unclaimed.delete(volume);
     rows.push({
       namespace: metadata.namespace ?? '',
@@ -60,6 +68,16 @@ export function volumeRowsOf(
   return rows.sort((a, b) => a.namespace.localeCompare(b.namespace) || a.claim.localeCompare(b.claim));
 }
 
+/** While a move has deleted a volume, its replacement stands in for it. Otherwise its data would look orphaned. */
+function withoutReplacementRecords(stored: readonly PersistentVolume[]): PersistentVolume[] {
+  const names = new Set(stored.map(({ metadata }) => metadata.name));
+  return stored.flatMap((volume) => {
+    const replacement = replacementOf(volume);
+    if (replacement === undefined) return [volume];
+    return names.has(replacement.metadata.name) ? [] : [replacement];
+  });
+}
+
 function describeVolume(volume: PersistentVolume, folder: NodeFolder | undefined): Partial<VolumeRow> {
   return {
     volume: volume.metadata.name,
@@ -67,6 +85,7 @@ function describeVolume(volume: PersistentVolume, folder: NodeFolder | undefined
     path: pathOf(volume),
     lastBackupTime: lastBackupTimeOf(volume) ?? null,
     ...(folder && sizesOf(folder)),
+    ...(volumeMoveOf(volume) && { status: 'Moving' }),
     ...(folder?.isMissing && { status: 'Missing' }),
   };
 }
@@ -93,7 +112,8 @@ function statusOfUnused({ role, node }: NodeFolder, volume: PersistentVolume | u
   if (role === 'incoming') return 'Incoming';
   if (volume === undefined) return 'Orphaned';
   const owner = localPathNodeOf(volume);
-  return owner === undefined || owner === node ? undefined : 'Stale';
+  if (owner === undefined || owner === node) return undefined;
+  return volumeMoveOf(volume) === undefined ? 'Stale' : 'Moving';
 }
 
 function sizesOf({ usedBytes, countTime, capacityBytes, availableBytes, freeBytes }: NodeFolder): Sizes {

@@ -1,12 +1,12 @@
 import {
   lastBackupTimeOf,
-  replacementOf,
   volumeMoveOf,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type VolumeFolder,
 } from '@wherry/api';
 import { localPathNodeOf, usedVolumesOf, type NodeFolder } from '@wherry/api/volume-usage';
+import { withReplacements } from '../../life-cycle/volume-moves/cluster-objects.ts';
 
 type Sizes = Pick<VolumeFolder, 'usedBytes' | 'countTime' | 'capacityBytes' | 'availableBytes' | 'freeBytes'>;
 
@@ -30,7 +30,7 @@ export function volumeRowsOf(
   stored: readonly PersistentVolume[],
   folders: readonly NodeFolder[],
 ): VolumeRow[] {
-  const volumes = withoutReplacementRecords(stored);
+  const volumes = withReplacements(stored);
   const volumesByName = new Map(volumes.map((volume) => [volume.metadata.name, volume]));
   const used = new Map(usedVolumesOf(volumes, folders).map(({ volume, folder }) => [volume, folder]));
   // An owner can reuse the folder of a deleted volume in a PersistentVolume with another name.
@@ -66,16 +66,6 @@ export function volumeRowsOf(
     rows.push({ namespace, claim, status, volume, node, path, ...sizesOf(folder) });
   }
   return rows.sort((a, b) => a.namespace.localeCompare(b.namespace) || a.claim.localeCompare(b.claim));
-}
-
-/** While a move has deleted a volume, its replacement stands in for it. Otherwise its data would look orphaned. */
-function withoutReplacementRecords(stored: readonly PersistentVolume[]): PersistentVolume[] {
-  const names = new Set(stored.map(({ metadata }) => metadata.name));
-  return stored.flatMap((volume) => {
-    const replacement = replacementOf(volume);
-    if (replacement === undefined) return [volume];
-    return names.has(replacement.metadata.name) ? [] : [replacement];
-  });
 }
 
 function describeVolume(volume: PersistentVolume, folder: NodeFolder | undefined): Partial<VolumeRow> {

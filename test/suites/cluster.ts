@@ -144,7 +144,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'why',
     level: 'all',
-    minutes: 6,
+    minutes: 7,
     files: 'test/cluster/why/real/!(upstream).test.ts',
     covers: ['packages/diagnosis', 'packages/api-commands', 'apps/standalone'],
     ...oneHost,

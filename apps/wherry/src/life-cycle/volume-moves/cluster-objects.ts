@@ -49,7 +49,7 @@ export async function readClusterObjects(client: RestClient): Promise<ClusterObj
   };
 }
 
-function withReplacements(all: readonly PersistentVolume[]): PersistentVolume[] {
+export function withReplacements(all: readonly PersistentVolume[]): PersistentVolume[] {
   const volumes = new Map(all.filter((one) => replacementOf(one) === undefined).map((one) => [keyOf(one), one]));
   for (const next of all.flatMap((record) => replacementOf(record) ?? [])) {
     const existing = volumes.get(keyOf(next));

@@ -21,3 +21,10 @@ export function checkFreeSpace(path: string, reserveBytes: number, more = { byte
   if (files > 0 && ffree - more.inodes < Math.min(marginInodes, files / 20))
     throw new Error(`the disk of the target node has too few inodes for the volume: ${ffree} are free`);
 }
+
+/** Returns the number of bytes that certainly fit both on the disk of a folder and in its quota. */
+export function roomIn(path: string, reserveBytes: number): number {
+  const disk = statfsSync(dirname(path));
+  const quota = statfsSync(path);
+  return Math.min(disk.bavail * disk.bsize - reserveBytes - marginBytes, quota.bavail * quota.bsize);
+}

@@ -20,8 +20,8 @@ export interface Target {
 
 interface Pass {
   readonly source: Survey;
-  /** Compares checksums, instead of sizes and times. */
-  readonly byChecksum: boolean;
+  /** `copy` compares sizes and times, and `verify` compares checksums. `prune` removes files, and copies no data. */
+  readonly task: 'prune' | 'copy' | 'verify';
   /** The files to compare, or null for the whole folder. */
   readonly files: readonly string[] | null;
   onData?(bytes: number): void;
@@ -35,7 +35,7 @@ const localAttributes = ['security.selinux', 'security.evm', 'system.*', 'btrfs.
 /** Takes the place of ssh, and connects rsync to descriptor 3. Like ssh, it ends when the source has finished. */
 const remoteShell = `/bin/sh -c 'exec 5<&0 2> /dev/null; cat <&5 >&3 & exec cat <&3'`;
 
-/** Runs rsync once against the source. With `byChecksum`, returns the first file that differed and was copied again. */
+/** Runs rsync once against the source. A verification returns the first file that differed and was copied again. */
 export async function pull(target: Target, pass: Pass): Promise<string | undefined> {
   const args = [...flagsOf(pass), 'source::volume/', `${await realpath(target.path)}/`];
   const stop = new AbortController();
@@ -91,7 +91,7 @@ export async function pull(target: Target, pass: Pass): Promise<string | undefin
   }
 }
 
-function flagsOf({ source, byChecksum, files }: Pass): string[] {
+function flagsOf({ source, task, files }: Pass): string[] {
   // This limit ends an rsync that hangs although both nodes respond.
   const stallSeconds = Math.min(maxStallSeconds, 600 + Math.ceil(source.sizeBytes / slowDiskBytesPerSecond));
   const flags = [
@@ -110,7 +110,8 @@ function flagsOf({ source, byChecksum, files }: Pass): string[] {
   ];
   if (files === null) flags.push('--hard-links', '--delete');
   else flags.push('--files-from=-', '--from0');
-  if (byChecksum) flags.push('--checksum', '--out-format=%i %n');
+  if (task === 'prune') flags.push('--max-size=0', '--no-hard-links');
+  if (task === 'verify') flags.push('--checksum', '--out-format=%i %n');
   // With this flag, rsync writes in small pieces, which is slower.
   if (source.holeBytes > 0) flags.push('--sparse');
   // rsync sends holes as zeros.

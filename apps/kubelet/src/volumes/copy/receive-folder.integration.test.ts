@@ -110,6 +110,13 @@ for line in sys.stdin: page[0] += 1; os.write(1, b'.')`;
     await expectExactCopy();
   });
 
+  test('needs no space for two copies of a file that was moved', async () => {
+    sh('mount -t tmpfs -o size=3M none ../disk/target; mkdir -p a z/{1..3000}; head -c 2M /dev/zero > z/999/large');
+    await copy.receive({ isFinal: false });
+    sh('mv z/999/large a');
+    await expectExactCopy();
+  });
+
   test('writes nothing through a link that has become a directory', async () => {
     sh('mkdir ../outside; ln -s "$PWD/../outside" dir; ln -s "$PWD/../outside/file" file');
     await copy.receive({ isFinal: false });
@@ -196,6 +203,7 @@ asRoot('one clear error', () => {
       /too full: the volume needs \d MiB more/,
     ],
     ['missing inodes', `${disk('-t tmpfs -o nr_inodes=20')}; touch {1..30}`, /has too few inodes/],
+    ['a missing folder', 'rmdir ../source', /^on the source node, the folder .* is missing/],
     ['a mount', 'mkdir a; mount --bind ../work a', /^on the source node, a file system is mounted inside the volume/],
     ['a long path', `mkdir -p $(printf '%0250d/' {1..20})`, /^on the source node, the path .* longer than 4000 bytes/],
   ])('reports %s before anything is copied', async (_, setUp, message) => {

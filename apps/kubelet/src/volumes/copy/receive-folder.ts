@@ -2,7 +2,7 @@ import { open, unlink } from 'node:fs/promises';
 import { readStream } from '@wherry/basics';
 import { createMark, timeOfMark } from './change-mark.ts';
 import { Channel } from './channel.ts';
-import { checkFreeSpace } from './free-space.ts';
+import { checkFreeSpace, roomIn } from './free-space.ts';
 import { flushFileSystem } from './process-group.ts';
 import { pull, type Target } from './pull.ts';
 import { scanFolder } from './scan-folder.ts';
@@ -43,6 +43,9 @@ export async function receiveFolder(options: ReceiveOptions): Promise<void> {
     bytes: source.diskBytes - present.diskBytes,
     inodes: source.inodes - present.inodes,
   });
+  // rsync may copy a file to its new directory before it removes the file from the old one.
+  if (present.sizeBytes > 0 && roomIn(options.path, options.reserveBytes) < source.diskBytes)
+    await pull(options, { source, task: 'prune', files: null });
   await copy(options, source, present);
   if (options.isFinal) await verifyFinally(options, source, marks);
   else await verifyInAdvance(options, source, marks);
@@ -67,7 +70,7 @@ async function copy(options: ReceiveOptions, source: Survey, present: Survey): P
     options.onProgress({ activity: 'copying', bytes, totalBytes });
   }
   advance(dataBytesOf(present));
-  await pull(options, { source, byChecksum: false, files: null, onData: advance });
+  await pull(options, { source, task: 'copy', files: null, onData: advance });
   advance(totalBytes);
 }
 
@@ -111,7 +114,7 @@ async function verify(options: ReceiveOptions, source: Survey, { changed }: Surv
   if (changed?.length === 0) return undefined;
   const [repaired] = await together(
     options.signal,
-    (signal) => pull({ ...options, signal }, { source, byChecksum: true, files: changed }),
+    (signal) => pull({ ...options, signal }, { source, task: 'verify', files: changed }),
     (signal) => flushFileSystem(options.path, signal),
   );
   return repaired;

@@ -1,7 +1,8 @@
-import { realpath } from 'node:fs/promises';
+import { realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Duplex, PassThrough, type Readable } from 'node:stream';
 import { writeFileAtomically } from '@wherry/basics';
+import { ignoreMissing } from '../../files.ts';
 import { createMark, timeOfMark } from './change-mark.ts';
 import { Channel, writeIfOpen } from './channel.ts';
 import { flushFileSystem, runGroup } from './process-group.ts';
@@ -85,6 +86,8 @@ async function serve(options: SendOptions, channel: Channel, fromTarget: Readabl
 }
 
 async function surveySource({ path, signal }: SendOptions, lastMark: string, isFinal: boolean): Promise<SourceSurvey> {
+  const folder = await stat(path).catch(ignoreMissing);
+  if (!folder?.isDirectory()) throw new Error(`the folder ${path} is missing: check that its disk is mounted`);
   const verifiedMs = await timeOfMark(path, lastMark);
   const mark = isFinal ? '' : await createMark(path);
   // A write to a mapped page changes the ctime only if the page is clean.

@@ -61,6 +61,8 @@ const kubeletLayers = [
   'start',
   'server',
   'shutdown',
+  'backup-hooks',
+  'shared-export',
   'static-pods',
   'node',
   'options',

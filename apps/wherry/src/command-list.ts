@@ -120,6 +120,11 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/operate/image-command.ts')).imageCommand,
   },
   {
+    name: 'volume',
+    summary: 'Manage the data of persistent volumes',
+    load: async () => (await import('./commands/volume/volume-command.ts')).volumeCommand,
+  },
+  {
     name: 'supervise',
     summary: 'Run the daemons of this host and restart them when they fail, on hosts without systemd',
     load: async () => (await import('./commands/operate/supervise-command.ts')).superviseCommand,
@@ -163,7 +168,15 @@ export const clusterCommands: readonly CommandEntry[] = [
 ].map((entry) => ({ ...entry, group: 'Cluster Commands', defaultKubeconfig }));
 
 /** All commands of the program. */
-export const wherryCommands: readonly CommandEntry[] = [...withHistory(kubectlCommands), ...clusterCommands];
+export const wherryCommands: readonly CommandEntry[] = [
+  ...withHistory(kubectlCommands).map(withVolumeMoves),
+  ...clusterCommands,
+];
+
+function withVolumeMoves(entry: CommandEntry): CommandEntry {
+  if (entry.name !== 'drain') return entry;
+  return { ...entry, load: async () => (await import('./commands/volume/drain-command.ts')).drainCommand };
+}
 
 async function defaultKubeconfig(env: Io['env']): Promise<string> {
   return (await import('./host/kubeconfigs/default-kubeconfig.ts')).defaultKubeconfig(env);

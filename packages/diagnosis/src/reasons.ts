@@ -65,6 +65,7 @@ type OwnReason =
   | 'VolumeLost'
   | 'VolumeNode'
   | 'VolumeLimit'
+  | 'SizeNotEnforced'
   | 'NoStorageCapacity'
   | 'MissingDriver'
   | 'NoAttacher'
@@ -72,6 +73,8 @@ type OwnReason =
   | 'MultiAttach'
   | 'ClaimInUse'
   | 'SharedClaim'
+  | 'VolumeOverRequest'
+  | 'VolumeAlmostFull'
   // Admission
   | 'QuotaExceeded'
   | 'QuotaNeedsResources'

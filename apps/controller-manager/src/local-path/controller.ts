@@ -54,7 +54,8 @@ export function localPathProvisioner(): Controller<VolumeProvisioningView | Loca
       const claim = cache.get(persistentVolumeClaims, key);
       if (claim === undefined || !isWaitingForUs(claim)) return undefined;
       const storageClass = cache.get(storageClasses, storageClassOf(claim));
-      return storageClass && { claim, storageClass, node: await nodeOf(claim, cache, live) };
+      if (storageClass?.provisioner !== localPath.provisioner) return undefined;
+      return { claim, storageClass, node: await nodeOf(claim, cache, live) };
     },
     reconcile: (view) => ('volume' in view ? reconcileVolume(view) : reconcileClaim(view)),
   };
@@ -82,11 +83,11 @@ async function nodeOf(
   return name === undefined ? undefined : (cache.get(nodes, name) ?? (await live.get(nodes, undefined, name)));
 }
 
-function volumesOf(pod: Pod, cache: Cache): string[] {
+export function volumesOf(pod: Pod, cache: Cache): string[] {
   return claimKeysOfPod(pod).flatMap((key) => cache.byIndex(persistentVolumes, 'claim', key).map(keyOf));
 }
 
-function usersOf(volume: PersistentVolume, cache: Cache): Pod[] {
+export function usersOf(volume: PersistentVolume, cache: Cache): Pod[] {
   if (isMarkedUsed(volume)) return [];
   const { namespace = '', name = '' } = volume.spec.claimRef ?? {};
   return cache.byIndex(pods, 'claim', `${namespace}/${name}`);

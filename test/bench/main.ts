@@ -26,6 +26,7 @@ import { playAndWhy } from './cluster/play.ts';
 import { playground } from './cluster/playground.ts';
 import { standalone, standaloneLoad } from './cluster/standalone.ts';
 import { up } from './cluster/up.ts';
+import { volumeMove } from './cluster/volume-move.ts';
 import { markdownOf, withHeadlines, withMeasurement } from './document.ts';
 import { clusterLimit, clusterLoad } from './large-cluster/cluster-load.ts';
 import { scheduling } from './large-cluster/scheduling.ts';
@@ -87,6 +88,7 @@ const parts: Record<string, Part> = {
   up,
   'named-clusters': namedClusters,
   'hosts-apply': hostsApply,
+  'volume-move': volumeMove,
   failover,
   'api-address': apiAddress,
 };
@@ -104,6 +106,7 @@ const inSandbox = [
   'named-clusters',
   'compose',
   'hosts-apply',
+  'volume-move',
   'failover',
   'api-address',
 ];

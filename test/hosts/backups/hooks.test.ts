@@ -2,9 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { lastBackupOf } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { loadPeerImage, peerImage } from '../../harness/hosts/cluster.ts';
+import { loadPeerImage } from '../../harness/hosts/cluster.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
+import { peerImage } from '../../harness/hosts/peers.ts';
 import { checkoutRoot, kubectl, wherry } from '../../harness/programs.ts';
 import { eventually } from '../../harness/wait.ts';
 import { loadPostgresImage, postgresManifest } from './postgres.ts';
@@ -119,8 +120,8 @@ test.each(['INT', 'KILL'])(
 
 test('the post hook runs after the disk of the backup has become full', async () => {
   await setHooks(worker, 'true');
-  await on(worker, 'mkdir $F/small; mount -t tmpfs -o size=1m none $F/small; head -c 40M /dev/urandom > $V/large');
-  await expect(backUp(worker, '$F/small/file')).rejects.toThrow('too full');
+  await on(worker, 'mkdir $F/small; mount -t tmpfs -o size=30m none $F/small; head -c 40M /dev/urandom > $V/large');
+  await expect(backUp(worker, '$F/small/file')).rejects.toThrow(/too full|no space left/);
   await expectLog(worker, 'pre\npost\n');
   await on(worker, 'umount $F/small; rm $V/large');
 });

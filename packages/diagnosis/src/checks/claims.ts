@@ -5,6 +5,7 @@ import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Explanation, type Fault } from '../finding.ts';
 import { commandOn, kubectl, note } from '../repairs/commands.ts';
+import { localClaimOf } from '../repairs/local-volumes.ts';
 import { mergeArguments, recreateCommands, stepsBeforeDeletion } from '../repairs/recreate.ts';
 import { listNames, namesOf, sentence, similarName, suggestion, titleOf } from '../wording.ts';
 
@@ -15,6 +16,7 @@ const provisionMs = 60_000;
 export function* checkClaims(view: ClusterView): Iterable<Fault> {
   for (const claim of view.list('PersistentVolumeClaim')) {
     if (claim.status?.phase === 'Bound' || claim.metadata.deletionTimestamp !== undefined) continue;
+    if (localClaimOf(view, claim)?.isBeingReplaced) continue;
     const found = explainClaim(view, claim);
     if (found !== undefined) yield faultOf(claim, found);
   }

@@ -6,9 +6,11 @@ import { createCommand, isObjectName, jsonPatchCommand, kubectl } from '../repai
 import { editPodsCommands, patchPodsCommands, podSpecOf } from '../repairs/pod-templates.ts';
 import { typoCommands } from '../repairs/references.ts';
 import { listNames, namesOf, sentence, suggestion, titleOf } from '../wording.ts';
+import { waitsForLocalVolume } from './local-volumes.ts';
 import { excludeNodes, ruleOfMessage } from './node-rules.ts';
 import { isNodeLost } from './nodes.ts';
 import { isMakingRoom } from './pod-state.ts';
+import { explainVolumeNode } from './volume-placement.ts';
 
 /** A scheduler decides within a second, and most controllers remove their gates as fast. */
 const decisionMs = 30_000;
@@ -17,7 +19,7 @@ const decisionMs = 30_000;
 export function* checkScheduling(view: ClusterView, pod: Pod): Iterable<Observation> {
   const claims = [...checkClaimsOfPod(view, pod)];
   yield* claims;
-  if (claims.some((one) => 'reason' in one)) return;
+  if (claims.some((one) => 'reason' in one) || waitsForLocalVolume(view, pod)) return;
   const condition = getCondition(pod.status?.conditions, 'PodScheduled');
   if (condition?.reason !== 'Unschedulable') return yield* checkUndecided(view, pod);
   // The pod waits for the end of the pods that it has preempted, or for its claims.
@@ -94,6 +96,11 @@ function* checkUndecided(view: ClusterView, pod: Pod): Iterable<Fault> {
 
 function* explainNoNode(view: ClusterView, pod: Pod, message: string): Iterable<Observation> {
   const top = view.topOf(pod);
+  const tied = explainVolumeNode(view, pod, message);
+  if (tied !== undefined) {
+    if (!isMakingRoom(view, top)) yield tied;
+    return;
+  }
   const nodes = view.list('Node');
   const exclusions = excludeNodes(view, pod);
   const excluded = new Set(exclusions.flatMap((one) => one.nodes));

@@ -4,6 +4,7 @@ import { describeLastUpdate } from './checks/changes.ts';
 import { checkClaims } from './checks/claims.ts';
 import { checkDeletions } from './checks/deletions.ts';
 import { checkBudgets, checkDrains } from './checks/drains.ts';
+import { checkLocalVolumes } from './checks/local-volumes.ts';
 import { checkNodes } from './checks/nodes.ts';
 import { checkPodCreation } from './checks/pod-creation.ts';
 import { checkPods } from './checks/pods.ts';
@@ -28,6 +29,7 @@ const checks = [
   checkExtensions,
   checkPodCreation,
   checkClaims,
+  checkLocalVolumes,
   checkPods,
   checkWorkloads,
   checkServices,

@@ -1,5 +1,5 @@
 import type { Pod } from '@wherry/api';
-import { claimKeysOfPod, getCondition, isPodActive } from '@wherry/api/pod-logic';
+import { getCondition, isPodActive } from '@wherry/api/pod-logic';
 import { isSimulatedNode, readNodeFolders, usedVolumesOf } from '@wherry/api/volume-usage';
 import { nameSelector, type KubeObject } from '@wherry/apimachinery';
 import { missingConfiguration } from './checks/configuration.ts';
@@ -74,12 +74,11 @@ export async function readSnapshot(get: Get, options: ReadOptions): Promise<Snap
   const view = new ClusterView(reader.snapshot);
   await Promise.all([
     reader.readLogs(view, isThorough),
-    reader.readVolumes(view),
+    reader.readVolumes(view).then(() => (isThorough ? reader.readVolumeUsage(view) : undefined)),
     reader.readCustomObjects(customResources, namespace),
     reader.readConfiguration(view),
     reader.readAllPods(view),
     reader.readRemaining(view, namespace),
-    isThorough && reader.readVolumeUsage(view),
   ]);
   if (isThorough && namespace !== undefined) await reader.readServers(view, namespace);
   if (isThorough) await reader.listIfAllowed(['ConfigMap', 'Secret'], namespace, onlyMetadata);
@@ -158,8 +157,7 @@ class SnapshotReader {
   }
 
   async readVolumes(view: ClusterView): Promise<void> {
-    const users = view.list('Pod').filter((pod) => !pod.spec.nodeName && claimKeysOfPod(pod).length > 0);
-    if ([...users, ...view.list('PersistentVolumeClaim')].some(({ status }) => status?.phase === 'Pending'))
+    if (view.list('PersistentVolumeClaim').length > 0)
       this.snapshot.volumes = (await this.#listAll('/api/v1/persistentvolumes')) as Snapshot['volumes'];
   }
 
@@ -184,7 +182,7 @@ class SnapshotReader {
     const hasVolumes = view.list('PersistentVolumeClaim').some(({ status }) => status?.phase === 'Bound');
     // Simulated nodes have no disks.
     if (!hasVolumes || view.list('Node').every(isSimulatedNode)) return;
-    const volumes = (await this.#listAll('/api/v1/persistentvolumes')) as Snapshot['volumes'];
+    const { volumes } = this.snapshot;
     if (volumes === undefined) {
       this.snapshot.skipped.push('the usage of volumes');
       return;

@@ -64,6 +64,8 @@ type OwnReason =
   | 'ProvisioningFailed'
   | 'VolumeLost'
   | 'VolumeNode'
+  | 'VolumeOnLostNode'
+  | 'VolumeMoveUnfinished'
   | 'VolumeLimit'
   | 'SizeNotEnforced'
   | 'NoStorageCapacity'

@@ -55,7 +55,7 @@ export interface Snapshot {
   readonly allPods?: readonly api.Pod[] | undefined;
   /** Services of all namespaces, to find the one that a wrong name means. */
   readonly allServices?: readonly api.Service[] | undefined;
-  /** PersistentVolumes. They are read only if a claim or a pod is Pending. */
+  /** PersistentVolumes. They are read only if there are claims. */
   readonly volumes?: readonly api.PersistentVolume[] | undefined;
   /** Custom resources, of which only the readiness is examined. */
   readonly customObjects?: readonly KubeObject[] | undefined;

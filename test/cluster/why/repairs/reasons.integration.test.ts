@@ -16,6 +16,8 @@ const repairTests: Record<Reason, string> = {
   NoMetricsServer: '../real/add-ons.test.ts',
   VolumeOverRequest: '../real/volume-usage.test.ts',
   VolumeAlmostFull: '../real/volume-usage.test.ts',
+  VolumeOnLostNode: '../../../hosts/moves/moves.test.ts',
+  VolumeMoveUnfinished: '../../../hosts/moves/moves.test.ts',
   EarlierFailure: 'has no repair',
   NotReadyYet: 'has no repair',
 };

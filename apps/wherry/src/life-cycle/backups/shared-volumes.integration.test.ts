@@ -32,7 +32,7 @@ test('a shared volume returns to a new disk with its claim', async () => {
 test('without the disk, backups fail and keep the last copy until the owner gives the folder up', async () => {
   host.addVolume('shop/orders');
   await host.wherry('backup', '--scheduled');
-  const [complete = ''] = globSync(`${host.directory}/*.tar`);
+  const [complete = ''] = globSync(`${host.directory}/*.backup`);
   host.sh('rm -r disk');
   for (let round = 0; round < 4; round++) await host.wherry('backup', '--scheduled');
   expect(existsSync(complete)).toBe(true);

@@ -56,6 +56,10 @@ test('a host that cannot be reset must be dead', () => {
 });
 
 const directory = volume([], { nodeAffinity: undefined, hostPath: { path: '/data' } });
+const exported = {
+  ...volume([], { nodeAffinity: undefined }),
+  metadata: { name: 'pv', annotations: { 'shared.wherry.io/node': 'a' } },
+};
 const user: Pod = {
   metadata: { name: 'db', namespace: 'default' },
   spec: { containers: [], volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
@@ -65,6 +69,7 @@ test.for<[string, Partial<RemovalFacts>]>([
   ['is bound to the node', { volumes: [volume(['a'])] }],
   ['belongs to a deleted Node', { volumes: [volume(['a'])], nodes: [node('b')] }],
   ['is retained', { volumes: [volume(['a'], { persistentVolumeReclaimPolicy: 'Retain' }, 'Released')] }],
+  ['the node exports', { volumes: [exported] }],
   ['is a directory of a pod on the node', { volumes: [directory], pods: [user] }],
 ])('a volume that %s keeps the host, unless it is abandoned', ([, facts]) => {
   expect(problems(facts)).toEqual([expect.stringContaining('only copy of these volumes: pv (claim default/data)')]);

@@ -42,6 +42,22 @@ test('a script that ends at once is never reported as running', async () => {
   });
 });
 
+test('the size limit of a volume is reported as not simulated', async () => {
+  await using user = await startLearner();
+  const limited = {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name: 'limited', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },
+    provisioner: 'wherry.io/local-path',
+    volumeBindingMode: 'WaitForFirstConsumer',
+    parameters: { enforceSize: 'true' },
+  };
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+  await user.apply(limited);
+  await user.apply(claim('data'), pod('writer', { ...idle, ...mounts({ data: '/data' }) }, { volumes }));
+  await user.sees('events --for=pod/writer', /NotSimulated.*size limit of the claim default\/data/);
+});
+
 test('everything that is not simulated is named in the log and in an event', async () => {
   await using user = await startLearner();
   const volumes = [{ name: 'conf', emptyDir: {} }];

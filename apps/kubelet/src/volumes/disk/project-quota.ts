@@ -10,16 +10,20 @@ export interface ProjectQuota {
   readonly files: number;
 }
 
-const packages = { findmnt: 'util-linux', lsattr: 'e2fsprogs', xfs_quota: 'xfsprogs' };
+const packages = {
+  chattr: 'e2fsprogs',
+  find: 'findutils',
+  findmnt: 'util-linux',
+  lsattr: 'e2fsprogs',
+  xfs_quota: 'xfsprogs',
+};
 const assignTimeoutMs = 3_600_000;
 
 /** The project quotas of the file system that contains a folder. The program xfs_quota also handles those of ext4. */
 export class ProjectQuotas {
-  readonly #folder: string;
   readonly #mountPoint: string;
 
-  private constructor(folder: string, mountPoint: string) {
-    this.#folder = folder;
+  private constructor(mountPoint: string) {
     this.#mountPoint = mountPoint;
   }
 
@@ -33,7 +37,7 @@ export class ProjectQuotas {
       throw new NoQuotasError(
         `the file system at ${target} is ${fstype}. Use a class whose nodePath is on xfs or ext4, or one without enforceSize`,
       );
-    const quotas = new ProjectQuotas(folder, target);
+    const quotas = new ProjectQuotas(target);
     if (/Enforcement: ON/.test(await quotas.#command('state -p'))) return quotas;
     throw new NoQuotasError(`project quotas are off on the ${fstype} at ${target}. ${howToTurnOn(fstype, target)}`);
   }
@@ -51,16 +55,10 @@ export class ProjectQuotas {
     await this.#command(`limit -p bhard=${limitKiB}k ${id}`);
   }
 
-  /** Puts the folder into a project, and then everything in it. No pod may change the folder meanwhile. */
-  async assignFolder(id: number): Promise<void> {
-    // xfs_quota splits its commands at spaces, so the folder is its working directory.
-    await this.#command(`project -s -p . ${id}`, assignTimeoutMs);
-  }
-
-  #command(command: string, timeoutMs?: number): Promise<string> {
+  #command(command: string): Promise<string> {
     const withoutProjectFiles = ['-D', '/dev/null', '-P', '/dev/null'];
     const args = ['-x', '-f', ...withoutProjectFiles, '-c', command, this.#mountPoint];
-    return run('xfs_quota', args, { cwd: this.#folder, timeoutMs });
+    return run('xfs_quota', args);
   }
 }
 
@@ -68,6 +66,19 @@ export class ProjectQuotas {
 export async function projectOf(folder: string): Promise<number | undefined> {
   const [id, flags = ''] = (await run('lsattr', ['-d', '-p', '.'], { cwd: folder })).trim().split(/\s+/);
   return flags.includes('P') ? Number(id) : undefined;
+}
+
+/** Puts a folder into a project, and then everything in it. No pod may change the folder meanwhile. */
+export async function assignProject(folder: string, id: number): Promise<void> {
+  await run('chattr', ['+P', '-p', String(id), '.'], { cwd: folder });
+  await run('find', assignArguments('.', id), { cwd: folder, timeoutMs: assignTimeoutMs });
+}
+
+/** Returns the arguments of find. `chattr -R` fails on symbolic links, and xfs_quota on the regular files of ext4. */
+export function assignArguments(folder: string, id: number): string[] {
+  const forFolders = ['-type', 'd', '-exec', 'chattr', '+P', '-p', String(id), '{}', '+'];
+  const forFiles = ['-type', 'f', '-exec', 'chattr', '-p', String(id), '{}', '+'];
+  return [folder, '-xdev', ...forFolders, '-o', ...forFiles];
 }
 
 function howToTurnOn(type: 'xfs' | 'ext4', mountPoint: string): string {

@@ -4,7 +4,7 @@ import { stat, statfs } from 'node:fs/promises';
 import { enforcesSize, type PersistentVolume } from '@wherry/api';
 import { quantityValue } from '@wherry/apimachinery';
 import { shellWord } from '@wherry/basics';
-import { NoQuotasError, projectOf, ProjectQuotas } from './project-quota.ts';
+import { assignArguments, assignProject, NoQuotasError, projectOf, ProjectQuotas } from './project-quota.ts';
 import { VolumeError } from './volume-error.ts';
 
 /** Thrown if the size of a volume cannot be enforced. `wherry why` recognizes the start of the message. */
@@ -73,7 +73,7 @@ async function limitFolder(path: string, sizeKiB: number): Promise<void> {
   // The limit is set last. So a folder without one may have unassigned files, and has no running pod.
   if (limitKiB === 0) {
     await refuseOuterProject(path);
-    await quotas.assignFolder(id);
+    await assignProject(path, id);
   }
   await quotas.setLimit(id, sizeKiB);
   // xfs_quota ends with the exit code 0 after some errors.
@@ -100,5 +100,5 @@ async function refuseOuterProject(path: string): Promise<void> {
 }
 
 function assignCommand(path: string, id: number): string {
-  return `cd ${shellWord(path)} && xfs_quota -x -f -c 'project -s -p . ${id}'`;
+  return ['find', ...assignArguments(`${path}/`, id)].map(shellWord).join(' ');
 }

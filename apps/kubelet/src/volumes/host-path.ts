@@ -52,7 +52,7 @@ export async function createMissingHostPath(path: string): Promise<void> {
 }
 
 /** Creates the directory of a new volume. A used one gets none, because its pods would start without their data. */
-async function prepareProvisionedDirectory(path: string, isUsed: boolean): Promise<void> {
+export async function prepareProvisionedDirectory(path: string, isUsed: boolean): Promise<void> {
   if (existsSync(path)) return prepareHostPath(path, 'Directory');
   if (!isUsed) return createSharedDirectory(path);
   throw new VolumeError(

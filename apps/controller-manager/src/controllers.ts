@@ -40,9 +40,11 @@ import {
   volumeAttributesClassProtectionController,
   volumeProtectionController,
 } from './storage-protection/controllers.ts';
+import { sharedVolumeProvisioner } from './shared-volume/controller.ts';
 import { statefulSetController } from './stateful-set/controller.ts';
 import { taintEvictionController } from './taint-eviction/controller.ts';
 import { ttlAfterFinishedController } from './ttl-after-finished/controller.ts';
+import { volumeBackupController } from './volume-backup/controller.ts';
 import { serviceCidrController } from './service-cidr/controller.ts';
 
 /** The contents of the certificate and key files that the flags name. */
@@ -101,9 +103,11 @@ export function createControllers(options: Options, files: ControllerFiles): Con
     resourceQuotaController(options.concurrentResourceQuotaSyncs),
     volumeBinder(),
     attachDetachController({ forcesDetachOnTimeout: !options.disableForceDetachOnTimeout }),
+    volumeBackupController(),
     volumeExpander(),
     ephemeralVolumeController(5),
     localPathProvisioner(),
+    sharedVolumeProvisioner(),
     claimProtectionController(),
     volumeProtectionController(),
     volumeAttributesClassProtectionController(),
@@ -147,9 +151,11 @@ const names = [
   'resourcequota-controller',
   'persistentvolume-binder-controller',
   'persistentvolume-attach-detach-controller',
+  'volume-backup-controller',
   'persistentvolume-expander-controller',
   'ephemeral-volume-controller',
   'local-path-provisioner-controller',
+  'shared-volume-provisioner-controller',
   'persistentvolumeclaim-protection-controller',
   'persistentvolume-protection-controller',
   'volumeattributesclass-protection-controller',

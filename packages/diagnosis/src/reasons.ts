@@ -73,6 +73,8 @@ type OwnReason =
   | 'MultiAttach'
   | 'ClaimInUse'
   | 'SharedClaim'
+  | 'VolumeOverRequest'
+  | 'VolumeAlmostFull'
   // Admission
   | 'QuotaExceeded'
   | 'QuotaNeedsResources'

@@ -44,6 +44,7 @@ import { sharedVolumeProvisioner } from './shared-volume/controller.ts';
 import { statefulSetController } from './stateful-set/controller.ts';
 import { taintEvictionController } from './taint-eviction/controller.ts';
 import { ttlAfterFinishedController } from './ttl-after-finished/controller.ts';
+import { volumeBackupController } from './volume-backup/controller.ts';
 import { serviceCidrController } from './service-cidr/controller.ts';
 
 /** The contents of the certificate and key files that the flags name. */
@@ -102,6 +103,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
     resourceQuotaController(options.concurrentResourceQuotaSyncs),
     volumeBinder(),
     attachDetachController({ forcesDetachOnTimeout: !options.disableForceDetachOnTimeout }),
+    volumeBackupController(),
     volumeExpander(),
     ephemeralVolumeController(5),
     localPathProvisioner(),
@@ -149,6 +151,7 @@ const names = [
   'resourcequota-controller',
   'persistentvolume-binder-controller',
   'persistentvolume-attach-detach-controller',
+  'volume-backup-controller',
   'persistentvolume-expander-controller',
   'ephemeral-volume-controller',
   'local-path-provisioner-controller',

@@ -4,10 +4,12 @@ import { describeLastUpdate } from './checks/changes.ts';
 import { checkClaims } from './checks/claims.ts';
 import { checkDeletions } from './checks/deletions.ts';
 import { checkBudgets, checkDrains } from './checks/drains.ts';
+import { checkLocalVolumes } from './checks/local-volumes.ts';
 import { checkNodes } from './checks/nodes.ts';
 import { checkPodCreation } from './checks/pod-creation.ts';
 import { checkPods } from './checks/pods.ts';
 import { checkRisks } from './checks/risks.ts';
+import { checkVolumeUsage } from './checks/volume-usage.ts';
 import { checkWorkloads } from './checks/workloads.ts';
 import { ClusterView, append } from './cluster-view.ts';
 import { keyOf, refOf, type AffectedObject, type Fault, type Finding, type ObjectRef } from './finding.ts';
@@ -27,6 +29,7 @@ const checks = [
   checkExtensions,
   checkPodCreation,
   checkClaims,
+  checkLocalVolumes,
   checkPods,
   checkWorkloads,
   checkServices,
@@ -38,6 +41,7 @@ const checks = [
   checkDeletions,
   checkBudgets,
   checkIsolation,
+  checkVolumeUsage,
   checkRisks,
   checkProgress,
 ];

@@ -1,4 +1,5 @@
 import type * as api from '@wherry/api';
+import type { UsedVolume } from '@wherry/api/volume-usage';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Gateway, GatewayClass, ReferenceGrant, Route } from './gateway-api.ts';
 
@@ -54,10 +55,12 @@ export interface Snapshot {
   readonly allPods?: readonly api.Pod[] | undefined;
   /** Services of all namespaces, to find the one that a wrong name means. */
   readonly allServices?: readonly api.Service[] | undefined;
-  /** PersistentVolumes. They are read only if a claim or a pod is Pending. */
+  /** PersistentVolumes. They are read only if there are claims. */
   readonly volumes?: readonly api.PersistentVolume[] | undefined;
   /** Custom resources, of which only the readiness is examined. */
   readonly customObjects?: readonly KubeObject[] | undefined;
+  /** The volumes of bound claims that a kubelet has measured. Only a thorough snapshot has them. */
+  readonly usedVolumes?: readonly UsedVolume[] | undefined;
   /** Parts that were not read because of a limit or an error, in words. */
   readonly skipped?: readonly string[];
   /** Last lines of the logs of containers, by `logKey`. */

@@ -22,7 +22,10 @@ import type { ContainerRuntime } from '../runtime/container-runtime.ts';
 import { PodLogLinks } from '../runtime/pod-logs.ts';
 import { MirrorPods } from '../static-pods/mirror-pods.ts';
 import { DiskUsage } from '../stats/disk-usage.ts';
+import { FolderMeter } from '../stats/folder-meter.ts';
 import { CsiPlugin } from '../volumes/csi-plugin.ts';
+import { diskThreshold } from '../eviction/thresholds.ts';
+import { VolumeMover } from '../volumes/move/volume-mover.ts';
 import { ClaimResolver } from '../volumes/objects/claim-resolver.ts';
 import { ConfigObjectManager } from '../volumes/objects/config-objects.ts';
 import { ServiceAccountTokens } from '../volumes/objects/tokens.ts';
@@ -91,10 +94,12 @@ export async function createPodManager(
     objects: new ConfigObjectManager(client, log, (uid) => manager.refreshVolumes(uid)),
     tokens: new ServiceAccountTokens(client, log, (uid) => manager.refreshVolumes(uid), now),
     claims: new ClaimResolver(client),
+    mover: new VolumeMover({ client, log, nodeName, rootDir: options.rootDir, evictionBytes: diskThreshold(options) }),
     devices: await openDevices({ flags: options, log, signal }, local.host.info.bootID, () => manager, changed),
     probeMetrics,
     prober: createProber(runtime, recorder, probeMetrics, (uid) => manager.wake(uid)),
     disk: new DiskUsage(runtime, now),
+    folders: new FolderMeter(log, signal),
     statuses: new StatusWriter(client, log),
     recorder,
     log,

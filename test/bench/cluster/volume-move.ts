@@ -1,10 +1,12 @@
 import { deployments, persistentVolumeClaims, persistentVolumes } from '@wherry/api';
-import { type Cluster, makeCluster } from '../../harness/hosts/cluster.ts';
+import type { Cluster } from '../../harness/hosts/cluster.ts';
+import { makeClusterWithOwnDisks } from '../../harness/hosts/own-disks.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { startHosts } from '../../harness/hosts/hosts.ts';
 import { peerImage } from '../../harness/hosts/peers.ts';
 import { Owner } from '../../harness/hosts/ssh-hosts.ts';
 import { eventually } from '../../harness/wait.ts';
+import { Database } from '../../hosts/moves/database.ts';
 import { compareTurns, count, type Table, turns } from '../report.ts';
 
 const sizeMib = Number(process.env['BENCH_MIB'] ?? 1024);
@@ -14,10 +16,10 @@ const timeoutMs = 600_000;
 const logUptime = `trap exit TERM
 while :; do read -r seconds _ < /proc/uptime; echo "$seconds" >> "/data/$NODE"; sleep 0.1; done`;
 
-/** Compares `wherry volume move` with rsync over SSH between two workers. It needs `scripts/programs sshd sudo rsync`. */
+/** Compares `wherry volume move` with rsync over SSH between two workers. It needs `scripts/programs sshd sudo postgres`. */
 export async function volumeMove(): Promise<Table> {
   await using hosts = await startHosts(3);
-  await using cluster = await makeCluster(hosts, 1);
+  await using cluster = await makeClusterWithOwnDisks(hosts);
   const owner = new Owner(hosts);
   await owner.setUp();
   const [source, target] = cluster.workers as [Host, Host];
@@ -39,12 +41,23 @@ export async function volumeMove(): Promise<Table> {
     const started = await eventually(() => target.ok(['grep', '-m1', '.', `${path}/${target.name}`]));
     awayMs.push(1000 * (Number(started) - Number(stopped)));
     await cluster.client.resource(deployments).delete(name, { namespace });
+    await cluster.client.resource(persistentVolumeClaims).delete(name, { namespace });
+    await cluster.first.wherryOk(['volume', 'prune', name, '--force']);
   }
+
+  const database = await Database.start(cluster);
+  const drains = [];
+  for (let turn = 0; turn < turns; turn++) drains.push(await database.drainUnderWrites());
   return {
     header: [`Moving a volume of ${count(sizeMib)} MiB`, 'Wherry', 'rsync over SSH', 'ratio'],
     rows: [
       ['The whole command', ...compareTurns('ms', [moveMs, rsyncMs])],
       ['Time without a pod', ...compareTurns('ms', [awayMs])],
+      [
+        'PostgreSQL with 1 GiB under writes: the whole drain',
+        ...compareTurns('ms', [drains.map((one) => one.drainMs)]),
+      ],
+      ['Longest time between two of its writes', ...compareTurns('ms', [drains.map((one) => one.awayMs)])],
     ],
   };
 }

@@ -1,6 +1,7 @@
 // These tests run in order, and each moves the volumes back. One failure hits a move at each of its steps at once.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { makeCluster, type Cluster } from '../../harness/hosts/cluster.ts';
+import type { Cluster } from '../../harness/hosts/cluster.ts';
+import { makeClusterWithOwnDisks } from '../../harness/hosts/own-disks.ts';
 import { healthy, pidOf, type Daemon } from '../../harness/hosts/daemons.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { startHosts } from '../../harness/hosts/hosts.ts';
@@ -36,7 +37,7 @@ const failures: Record<string, { cause(runs: Run[]): unknown; repair?(): Promise
 };
 
 beforeAll(async () => {
-  cluster = await makeCluster(await startHosts(3), 1);
+  cluster = await makeClusterWithOwnDisks(await startHosts(3));
   [from, to] = cluster.workers as [Host, Host];
   writers = await Promise.all(Object.keys(points).map((name) => new Writer(cluster, name).start(from)));
 });

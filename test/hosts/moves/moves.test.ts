@@ -2,7 +2,8 @@
 import { dirname } from 'node:path';
 import { deployments, volumeMove, volumeTaskPath } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { makeCluster, type Cluster } from '../../harness/hosts/cluster.ts';
+import type { Cluster } from '../../harness/hosts/cluster.ts';
+import { makeClusterWithOwnDisks } from '../../harness/hosts/own-disks.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { startHosts } from '../../harness/hosts/hosts.ts';
 import { shortPeriods } from '../../harness/hosts/one-host.ts';
@@ -25,7 +26,7 @@ function printed(text: string, pattern: RegExp): string[] {
 }
 
 beforeAll(async () => {
-  cluster = await makeCluster(await startHosts(3), 1, [shortPeriods]);
+  cluster = await makeClusterWithOwnDisks(await startHosts(3), [shortPeriods]);
   [plane, left, right] = cluster.hosts.all as [Host, Host, Host];
   shop = await new Writer(cluster, 'shop').start(left);
 });
@@ -58,6 +59,7 @@ test('a volume moves with its pod, and its old folder stays until the printed co
   const before = await specs();
   const { stdout, stderr } = await plane.wherry(shop.moveTo(right));
   expect(stdout, stderr).toBe('persistentvolumeclaim/shop moved to host3\n');
+  console.log('SHOWN', stderr, await plane.wherryOk(['volume', 'list']));
   await shop.expectMoved(left, right);
   expect(await specs()).toBe(before);
   expect(await plane.wherryOk(shop.moveTo(right))).toContain('is already on host3');
@@ -142,7 +144,9 @@ test('the claim of a lost node is restored on another one, with the command that
   await left.powerOff();
   await kubectl('wait --for=condition=Ready=Unknown node/host2 --timeout=2m');
   await plane.kubectl(printed(await plane.wherryFails(restore), /kubectl taint .*/));
-  await plane.wherryOk(await eventually(async () => printed(await why('deployment/shop'), /wherry volume restore .*/)));
+  const advice = await why('deployment/shop');
+  expect(advice).toMatch(/Its data is \w+ old/);
+  await plane.wherryOk(printed(advice.replace('FILE', file), /wherry volume restore .*/));
   await shop.expectOn(right);
 });
 

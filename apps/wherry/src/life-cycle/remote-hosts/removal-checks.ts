@@ -38,7 +38,7 @@ export function removalProblems(facts: RemovalFacts, abandonVolumes: boolean): s
   const volumes = strandedVolumes(facts);
   if (volumes.length > 0 && !abandonVolumes)
     problems.push(
-      `${nodeName} has the only copy of these volumes: ${volumes.join(', ')}. Move their data and delete them, or use --abandon-volumes`,
+      `${nodeName} has the only copy of these volumes: ${volumes.join(', ')}. Move those of local-path with "wherry drain ${nodeName} --move-volumes" and delete the others, or use --abandon-volumes`,
     );
   return problems;
 }

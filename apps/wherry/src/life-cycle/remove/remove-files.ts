@@ -72,6 +72,7 @@ export function removeRunFiles(paths: ClusterPaths): void {
     'pki',
     'cluster-identity.json',
     'static-pods.json',
+    'volume-moves',
     'plugins_registry',
     'device-plugins',
     'pod-resources',

@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
+import { parseVolumeFolderName, type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
 import { exportRecordPath, exportRecordsFolder } from '@wherry/basics/nfs-export';
 import { claimFileOf, listExportedFolders, listExportedVolumes } from '../../host/files/exported-volumes.ts';
 import { isClaimDirectory } from '../../host/files/local-volumes.ts';
@@ -60,7 +60,7 @@ export function cleanUpVolumes(state: string, deleteVolumes: boolean, root = '')
   const left = cleanUpFolder(folder, options, maxDepth);
   const found = new Set(left.volumes.map(({ path }) => path));
   for (const { path } of recorded) {
-    if (found.has(path) || !isClaimDirectory(path) || !existsSync(path)) continue;
+    if (found.has(path) || !parseVolumeFolderName(basename(path)) || !existsSync(path)) continue;
     left.volumes.push(...keepOrDelete(path, options));
   }
   const kept = new Set(left.volumes.map(({ path }) => path));

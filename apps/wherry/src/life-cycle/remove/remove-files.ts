@@ -41,6 +41,7 @@ export function removeFiles({ paths, customHome, deleteVolumes, root }: RemovalO
     'image-pull-records.json',
     backupRecordName,
     directoryRecordName,
+    'unreported-backups.json',
     'plugins/kubernetes.io',
   ])
     removeFolder(join(kubelet, name));
@@ -73,6 +74,7 @@ export function removeRunFiles(paths: ClusterPaths): void {
     'cluster-identity.json',
     'static-pods.json',
     'volume-moves',
+    'backup-hooks',
     'plugins_registry',
     'device-plugins',
     'pod-resources',

@@ -259,7 +259,7 @@ const podWithClaim = (name: string, claimName: string, nodeName?: string) =>
     metadata: { name, namespace },
     spec: {
       nodeName,
-      containers: [{ name: 'c', image: 'i' }],
+      containers: [{ name: 'c', image: 'i', volumeMounts: [{ name: 'd', mountPath: '/d' }] }],
       volumes: [{ name: 'd', persistentVolumeClaim: { claimName } }],
     },
   });

@@ -8,6 +8,7 @@ import {
   storageClasses,
   storageClassOf,
   volumeAnnotations,
+  withoutUnusedVolumes,
   type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -90,7 +91,9 @@ export function volumesOf(pod: Pod, cache: Cache): string[] {
 export function usersOf(volume: PersistentVolume, cache: Cache): Pod[] {
   if (isMarkedUsed(volume)) return [];
   const { namespace = '', name = '' } = volume.spec.claimRef ?? {};
-  return cache.byIndex(pods, 'claim', `${namespace}/${name}`);
+  const key = `${namespace}/${name}`;
+  // A kubelet creates no folder for a volume that no container of the pod mounts.
+  return cache.byIndex(pods, 'claim', key).filter((pod) => claimKeysOfPod(withoutUnusedVolumes(pod)).includes(key));
 }
 
 function volumesOn(node: Node | undefined, cache: Cache): string[] {

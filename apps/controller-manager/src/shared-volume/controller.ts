@@ -1,5 +1,4 @@
 import {
-  claimKeysOfPod,
   isSharedVolume,
   nodes,
   persistentVolumeClaims,
@@ -9,11 +8,8 @@ import {
   storageClasses,
   storageClassOf,
   volumeAnnotations,
-  withoutUnusedVolumes,
   type Node,
-  type PersistentVolume,
   type PersistentVolumeClaim,
-  type Pod,
 } from '@wherry/api';
 import { keyOf } from '@wherry/client';
 import { usersOf, volumesOf } from '../local-path/controller.ts';
@@ -49,7 +45,7 @@ export function sharedVolumeProvisioner(): Controller<SharedClaimView | SharedVo
       if (key.includes('/')) return claimView(key, cache);
       const volume = cache.get(persistentVolumes, key);
       if (volume !== undefined && !isSharedVolume(volume)) return undefined;
-      const users = volume === undefined ? [] : mountingPods(volume, cache);
+      const users = volume === undefined ? [] : usersOf(volume, cache);
       return { name: key, volume, users, nodes: cache.list(nodes), failures: memory };
     },
     reconcile: (view, now) => ('claim' in view ? provision(view) : reclaim(view, now)),
@@ -67,14 +63,6 @@ function claimView(key: string, cache: Cache): SharedClaimView | undefined {
 function isWaiting({ metadata, spec }: PersistentVolumeClaim): boolean {
   const provisioner = metadata.annotations?.[volumeAnnotations.provisioner];
   return provisioner === sharedVolumes.provisioner && !spec.volumeName && metadata.deletionTimestamp === undefined;
-}
-
-/** A kubelet creates no folder for a volume that no container of the pod mounts. */
-function mountingPods(volume: PersistentVolume, cache: Cache): Pod[] {
-  const { namespace, name } = volume.spec.claimRef ?? {};
-  return usersOf(volume, cache).filter((pod) =>
-    claimKeysOfPod(withoutUnusedVolumes(pod)).includes(`${namespace}/${name}`),
-  );
 }
 
 /** Returns the names of the volumes whose folders the kubelet of this node was asked to remove. */

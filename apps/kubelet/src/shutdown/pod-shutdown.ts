@@ -2,7 +2,7 @@ import { isPodTerminal } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import { nodeReference } from '../events.ts';
 import { isCritical, runningContainers } from '../pod/state/pod-properties.ts';
-import { unmountNfsForShutdown } from '../volumes/nfs/shutdown.ts';
+import { nfsShutdownMs, unmountNfsForShutdown } from '../volumes/nfs/shutdown.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import type { PodManager } from '../worker/pod-manager.ts';
 import type { PodWorker } from '../worker/pod-worker.ts';
@@ -34,7 +34,7 @@ export function podShutdown(options: PodShutdownOptions): ShutdownHandler {
     parts.recorder.event(nodeReference(parts.nodeName), 'Normal', 'Shutdown', message);
   };
   return {
-    limitMs: taintTimeoutMs + gracePeriodMs + 2 * killTimeoutMs + reportTimeoutMs,
+    limitMs: taintTimeoutMs + gracePeriodMs + 2 * killTimeoutMs + nfsShutdownMs + reportTimeoutMs,
     async stop(signal) {
       parts.log.info({ node: parts.nodeName }, 'node is shutting down');
       announce(true, 'Shutdown manager detected shutdown event');

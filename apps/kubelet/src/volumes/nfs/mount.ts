@@ -9,6 +9,9 @@ import { outputOf, runOnNfs } from './run-on-nfs.ts';
 
 export type NfsSource = NonNullable<Volume['nfs']>;
 
+/** The options that keep umount from accessing the mounted files. */
+export const detachFlags = ['--lazy', '--no-canonicalize', '--internal-only'] as const;
+
 const mountTimeoutMs = 30_000;
 const unmountTimeoutMs = 30_000;
 
@@ -46,17 +49,11 @@ export async function detachBelow(dir: string): Promise<void> {
   for (const point of (await mountsBelow(dir)).reverse()) {
     if (!(await mountsBelow(dir)).includes(point)) continue;
     const before = (await mountsBelow(point)).length;
-    const { errors } = await detach(point, unmountTimeoutMs);
+    const { errors } = await runOnNfs('umount', [...detachFlags, '--', point], { timeoutMs: unmountTimeoutMs });
     // umount can hang after it has removed the mount, so the table of mounts decides.
     if ((await mountsBelow(point)).length >= before && before > 0)
       throw new VolumeError(`${point} is still mounted: ${errors}`);
   }
-}
-
-/** Runs umount with the options that keep it from accessing the mounted files. */
-export function detach(point: string, timeoutMs: number, flags: readonly string[] = []): ReturnType<typeof runOnNfs> {
-  const args = ['--lazy', '--no-canonicalize', '--internal-only', ...flags, '--', point];
-  return runOnNfs('umount', args, { timeoutMs });
 }
 
 /** Unmounts a directory and removes it. This is never recursive, so it cannot delete files on the server. */

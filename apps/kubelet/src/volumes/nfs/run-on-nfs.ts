@@ -14,7 +14,7 @@ export interface NfsProgramResult {
 }
 
 /** Long enough for a server whose disks must spin up. */
-const answerTimeoutMs = 20_000;
+export const answerTimeoutMs = 20_000;
 const maxOutputLength = 16_384;
 /** The commands whose process has not ended, although it was killed. */
 const stuck = new Set<string>();

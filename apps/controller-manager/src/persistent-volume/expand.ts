@@ -1,6 +1,7 @@
 import { compareQuantities } from '@wherry/apimachinery';
 import {
   enforcesSize,
+  isSharedVolume,
   localPath,
   persistentVolumeClaims,
   persistentVolumes,
@@ -53,6 +54,10 @@ export function reconcileExpansion({ claim, volume }: ExpansionView): Plan {
   if (volume !== undefined && enforcesSize(volume)) return growLimitedVolume(claim, volume);
   if (volume?.metadata.annotations?.[volumeAnnotations.provisionedBy] === localPath.provisioner) {
     const message = `${localPath.provisioner} does not expand volumes without enforceSize; their size is limited only by the disk of the node`;
+    return { events: [{ about: claim, type: 'Warning', reason: 'VolumeResizeFailed', message }] };
+  }
+  if (volume !== undefined && isSharedVolume(volume)) {
+    const message = 'shared volumes are not expanded; their size is limited only by the disk of the server';
     return { events: [{ about: claim, type: 'Warning', reason: 'VolumeResizeFailed', message }] };
   }
   const message = 'waiting for an external controller to expand this PVC';

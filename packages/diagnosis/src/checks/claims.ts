@@ -147,7 +147,7 @@ function sharedClassCommands(view: ClusterView, claim: PersistentVolumeClaim): s
   const enable = [
     '# Access from several nodes needs the add-on shared. Enable it with a folder of one node, or with your NFS server:',
     '# wherry addon enable shared --node=NODE',
-    '# wherry addon enable shared --server=ADDRESS --path=PATH',
+    '# wherry addon enable shared --nfs-server=ADDRESS --path=PATH',
   ];
   const change =
     templateCommands(view, claim, storageClassName) ??

@@ -6,6 +6,7 @@ import { unlessFailing } from '../../host/expected-errors.ts';
 import { realPathOf } from '../../host/files/mounts.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 
+const nfsType = /^nfs4?$/;
 const answerTimeoutMs = 15_000;
 const unmountTimeoutMs = 5_000;
 
@@ -13,7 +14,7 @@ const unmountTimeoutMs = 5_000;
 export function findNfsVolumes({ kubeletRoot }: ClusterPaths): MountEntry[] {
   const folders = ['pods', 'plugins'].flatMap((name) => realPathOf(`${kubeletRoot}/${name}`) ?? []);
   return readMountTable()
-    .filter(({ type, path }) => /^nfs4?$/.test(type) && folders.some((folder) => path.startsWith(`${folder}/`)))
+    .filter(({ type, path }) => nfsType.test(type) && folders.some((folder) => path.startsWith(`${folder}/`)))
     .reverse();
 }
 
@@ -22,18 +23,18 @@ export function findNfsVolumes({ kubeletRoot }: ClusterPaths): MountEntry[] {
  * with unwritten data cannot be killed until its requests are cancelled. That data is lost.
  */
 export async function detachSilentNfs(volumes: readonly MountEntry[]): Promise<string> {
+  // All mounts of a server share one connection, under whichever name. The owner's own must keep working.
+  const mayCancel = readMountTable().every((one) => !nfsType.test(one.type) || volumes.some(({ id }) => id === one.id));
   const byDevice = Map.groupBy(volumes, ({ device }) => device);
-  const counts = await Promise.all([...byDevice].map(([device, mounts]) => detachIfSilent(device, mounts)));
+  const counts = await Promise.all([...byDevice].map(([device, mounts]) => detachIfSilent(device, mounts, mayCancel)));
   const count = counts.reduce((sum, one) => sum + one, 0);
   return count === 0 ? 'their servers answer' : `${count} unmounted without their server`;
 }
 
-async function detachIfSilent(device: string, mounts: readonly MountEntry[]): Promise<number> {
+async function detachIfSilent(device: string, mounts: readonly MountEntry[], mayCancel: boolean): Promise<number> {
   const outcome = await runWithin(answerTimeoutMs, 'stat', ['-f', '--', ...mounts.map(({ path }) => path)]);
   if (outcome === 'succeeded') return 0;
-  // The owner's own mounts of the same export share its requests.
-  const isOnlyOurs = readMountTable().every((one) => one.device !== device || mounts.some(({ id }) => id === one.id));
-  const cancels = outcome === 'hangs' && isOnlyOurs;
+  const cancels = outcome === 'hangs' && mayCancel;
   // Linux has this file since 6.5. It also fails later requests, while --force fails only the pending ones.
   if (cancels) unlessFailing(['ENOENT'], () => writeFileSync(`/sys/fs/nfs/${device}/shutdown`, '1', { flag: 'r+' }));
   const flags = ['--lazy', '--no-canonicalize', '--internal-only', ...(cancels ? ['--force'] : [])];

@@ -45,6 +45,7 @@ export class CsiScene {
   readonly admin: RestClient;
   readonly rootDir: string;
   volumes!: VolumeManager;
+  csi!: CsiPlugin;
   readonly #connect: () => Promise<RestClient>;
   #client!: RestClient;
   #stop = new AbortController();
@@ -95,6 +96,7 @@ export class CsiScene {
       attachWaitMs: 0,
       observeCall: ignore,
     });
+    this.csi = csi;
     this.volumes = new VolumeManager(this.rootDir, ignore, [csi]);
     const informer = new Informer(client, nodes, { fieldSelector: 'metadata.name=n' });
     informer.addHandler({ onAdd: (node) => csi.followNode(node), onUpdate: (_, node) => csi.followNode(node) });

@@ -15,6 +15,7 @@ export class CsiPlugin implements VolumePlugin {
   readonly supportsBlock = true;
   readonly #options: CsiOptions;
   #opened: Promise<CsiVolumes> | undefined;
+  #volumes: CsiVolumes | undefined;
   #node: Node | undefined;
 
   static async open(options: CsiOptions): Promise<CsiPlugin> {
@@ -42,6 +43,10 @@ export class CsiPlugin implements VolumePlugin {
 
   async tearDown(podUid: string): Promise<void> {
     await (await this.#opened)?.tearDown(podUid);
+  }
+
+  hasPendingUnmounts(podUids: ReadonlySet<string>): boolean {
+    return this.#volumes?.hasPendingUnmounts(podUids) ?? false;
   }
 
   async podUids(): Promise<string[]> {
@@ -73,6 +78,7 @@ export class CsiPlugin implements VolumePlugin {
     this.#opened ??= import('./csi/csi-volumes.ts').then(async ({ CsiVolumes }) => {
       const volumes = await CsiVolumes.open(this.#options);
       if (this.#node !== undefined) volumes.followNode(this.#node);
+      this.#volumes = volumes;
       return volumes;
     });
     return this.#opened;

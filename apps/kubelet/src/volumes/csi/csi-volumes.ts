@@ -91,6 +91,14 @@ export class CsiVolumes {
     this.#parts.tokens.forget(podUid);
   }
 
+  /** Reports whether a registered driver has yet to unpublish a volume of these pods, or to unstage an unused one. */
+  hasPendingUnmounts(podUids: ReadonlySet<string>): boolean {
+    return this.#workers.values().some(({ driver, targets }) => {
+      if (this.#parts.drivers.find(driver) === undefined) return false;
+      return targets.size === 0 || targets.values().some((uid) => podUids.has(uid));
+    });
+  }
+
   podUids(): string[] {
     return [...this.#workers.values()].flatMap((worker) => [...worker.targets.values()]);
   }

@@ -3,6 +3,7 @@ import { poll } from '@wherry/basics';
 import { nodeReference } from '../events.ts';
 import { isCritical, runningContainers } from '../pod/state/pod-properties.ts';
 import { nfsShutdownMs, unmountNfsForShutdown } from '../volumes/nfs/shutdown.ts';
+import type { CsiPlugin } from '../volumes/csi-plugin.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import type { PodManager } from '../worker/pod-manager.ts';
 import type { PodWorker } from '../worker/pod-worker.ts';
@@ -11,6 +12,7 @@ import type { ShutdownHandler } from './follow-shutdown.ts';
 export interface PodShutdownOptions {
   readonly parts: KubeletComponents;
   readonly manager: PodManager;
+  readonly csi: CsiPlugin;
   /** The time for all pods, including the critical ones. */
   readonly gracePeriodMs: number;
   /** The time for critical pods; 0 for a third of the whole time. */
@@ -45,7 +47,7 @@ export function podShutdown(options: PodShutdownOptions): ShutdownHandler {
       const { ordinary = [], critical = [] } = Object.groupBy(active, ({ pod }) =>
         isCritical(pod) ? 'critical' : 'ordinary',
       );
-      await stopPods(parts, ordinary, gracePeriodMs - criticalMs, signal);
+      await stopPodsAndUnmount(options, ordinary, gracePeriodMs - criticalMs, signal);
       await stopPods(parts, critical, criticalMs, signal);
       const stuck = active
         .map(({ uid }) => uid)
@@ -60,6 +62,21 @@ export function podShutdown(options: PodShutdownOptions): ShutdownHandler {
     },
     resume: () => announce(false, 'Shutdown manager detected shutdown cancellation'),
   };
+}
+
+/** CSI drivers are usually critical pods. They must unmount the volumes of the other pods before they stop. */
+async function stopPodsAndUnmount(
+  { parts, csi }: PodShutdownOptions,
+  workers: readonly PodWorker[],
+  periodMs: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const uids = new Set(workers.map(({ uid }) => uid));
+  const [, hasUnmounted] = await Promise.all([
+    stopPods(parts, workers, periodMs, signal),
+    poll(() => !csi.hasPendingUnmounts(uids), { timeoutMs: periodMs + killTimeoutMs, intervalMs, signal }),
+  ]);
+  if (!hasUnmounted) parts.log.warn({}, 'CSI volumes not unmounted in time for the shutdown');
 }
 
 async function stopPods(

@@ -84,7 +84,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   registerBackupMetrics(context.metrics, options.rootDir);
   registerVolumeMetrics(context.metrics, parts, () => manager.pods);
   const renewCertificates = await serveKubeletApi(context, parts, manager, credentials, certDir);
-  await using _shutdown = stopPodsAtShutdown(context, { parts, manager, observer, changed });
+  await using _shutdown = stopPodsAtShutdown(context, { ...nodePods, observer, changed });
 
   // Pod workers need the existing containers and the sandbox image. Static pods need nothing of the apiserver.
   const network = await openNetwork({ ...shared, options, settings, log, pods: () => manager.pods });
@@ -182,12 +182,13 @@ function warningsOf({ configuration, flags }: KubeletContext): string[] {
 /** Stops the pods when the host shuts down. Disposing the result releases the lock and restores logind's settings. */
 function stopPodsAtShutdown(
   { flags, log, signal }: KubeletContext,
-  { parts, manager, observer, changed }: Omit<NodeReclaimOptions, 'pulled'>,
+  { parts, manager, csi, observer, changed }: NodePods & NodeReclaimOptions,
 ): AsyncDisposable | undefined {
   if (flags.shutdownGracePeriod === 0) return undefined;
   const handler = podShutdown({
     parts,
     manager,
+    csi,
     gracePeriodMs: flags.shutdownGracePeriod,
     criticalPeriodMs: flags.shutdownGracePeriodCriticalPods,
     setShuttingDown(isShuttingDown) {

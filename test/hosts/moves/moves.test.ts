@@ -16,6 +16,7 @@ let plane: Host;
 let left: Host;
 let right: Host;
 let shop: Writer;
+let interrupted: Record<'verified' | 'begun', Writer>;
 
 const kubectl = (line: string) => plane.kubectl(line.split(' '));
 const why = async (what: string) => (await plane.wherry(['why', what])).stdout;
@@ -105,6 +106,21 @@ test('a move waits for the disruption budget', async () => {
   await shop.expectMoved(right, left);
 });
 
+test('no pod is evicted while the budget allows only some of the pods of a claim', async () => {
+  await kubectl('scale deployment shop --replicas=2');
+  await kubectl('create pdb shop --selector=app=shop --max-unavailable=1');
+  await kubectl('wait pdb/shop --for=jsonpath={.status.currentHealthy}=2 --timeout=2m');
+  const run = await runUntil(cluster.client, 'first-copy', shop.moveTo(right));
+  run.open();
+  await eventually(() => expect(run.output()).toContain('the move goes on when it allows an eviction'));
+  run.child.kill('SIGINT');
+  await run.exited;
+  await plane.wherryOk(['volume', 'move', 'shop', '--cancel']);
+  await kubectl('delete pdb shop');
+  await kubectl('scale deployment shop --replicas=1');
+  await shop.expectOn(left);
+});
+
 test('the claims of a pod move together, to a node that its affinity allows', async () => {
   const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'NotIn', values: ['host1'] }];
   const nodeAffinity = {
@@ -126,9 +142,11 @@ test('the move of a claim that is deleted meanwhile is cancelled, and its pod ke
   run.open();
   expect(await run.exited).toBe(1);
   expect(run.output()).toContain('error: the claim default/gone was deleted\nThe move was cancelled.');
-  await gone.expectOn(left);
+  expect((await gone.pod()).spec.nodeName).toBe('host2');
+  expect((await gone.object()).spec.persistentVolumeReclaimPolicy).toBe('Retain');
   expect(await gone.folders(right)).toEqual([]);
   await kubectl('delete deployment gone');
+  await plane.kubectl(printed(run.output().replaceAll("'", ''), /kubectl patch .*/));
   await eventually(async () => expect(await gone.folders(left)).toEqual([]));
 });
 
@@ -140,6 +158,11 @@ test('the claim of a lost node is restored on another one, with the command that
   const restore = ['volume', 'restore', 'shop', `--from=${file}`, '--to=host3'];
   expect(await plane.wherryFails(restore)).toContain('is ready');
   await shop.sh(left, 'touch after-backup');
+  const verified = await new Writer(cluster, 'verified').start(left);
+  const begun = await new Writer(cluster, 'begun').start(left);
+  (await runUntil(cluster.client, 'activation', verified.moveTo(right))).child.kill('SIGKILL');
+  (await runUntil(cluster.client, 'last-copy', begun.moveTo(right))).child.kill('SIGKILL');
+  interrupted = { verified, begun };
   await kubectl('cordon host1');
   await left.powerOff();
   await kubectl('wait --for=condition=Ready=Unknown node/host2 --timeout=2m');
@@ -148,6 +171,16 @@ test('the claim of a lost node is restored on another one, with the command that
   expect(advice).toMatch(/Its data is \w+ old/);
   await plane.wherryOk(printed(advice.replace('FILE', file), /wherry volume restore .*/));
   await shop.expectOn(right);
+});
+
+test('without its source, a verified move is finished, and an unverified copy is kept', async () => {
+  const { verified, begun } = interrupted;
+  expect(await plane.wherryFails(['volume', 'move', 'verified', '--cancel'])).toContain('host3 has a verified copy');
+  for (const { name } of [verified, begun])
+    await plane.wherryOk(printed(await why(`pvc/${name}`), /wherry volume move .*/));
+  await verified.expectOn(right);
+  await right.ok(['sh', '-c', `ls ${begun.path}.old-*/files/random`]);
+  expect(await plane.wherryFails(['volume', 'prune', 'begun'])).toContain('may have its last copy');
 });
 
 test('a lost node that returns keeps its folder, and never mounts it', async () => {

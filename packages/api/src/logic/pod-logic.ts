@@ -7,5 +7,5 @@ export { findUntoleratedTaint, matchesNodeAffinity } from './scheduling.ts';
 export { nfsFailureOf, sharedVolumes } from './shared-volumes.ts';
 export { lastBackupOf } from './volume-backup.ts';
 export { claimKeysOfPod, storageClassOf, volumeAnnotations, withoutUnusedVolumes } from './volume-binding.ts';
-export { isHeldByMove, replacementOf, replacementRecordName, volumeMoveOf } from './volume-move.ts';
+export { isHeldByMove, replacementOf, replacementRecordName, staleNodesOf, volumeMoveOf } from './volume-move.ts';
 export { isNodeOutOfService } from './volume-nodes.ts';

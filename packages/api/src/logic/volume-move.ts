@@ -39,7 +39,16 @@ export interface VolumeMove {
   readonly secretHash: string;
 }
 
-export type VolumeTask = 'send' | 'release' | 'receive' | 'unpack' | 'activate' | 'clean-up' | 'remove';
+export type VolumeTask =
+  | 'prepare'
+  | 'send'
+  | 'release'
+  | 'receive'
+  | 'unpack'
+  | 'activate'
+  | 'keep-copy'
+  | 'clean-up'
+  | 'remove';
 
 export interface VolumeTaskProgress {
   readonly activity: 'copying' | 'verifying';

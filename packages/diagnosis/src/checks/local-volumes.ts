@@ -1,5 +1,12 @@
 import type { Pod, VolumeMove } from '@wherry/api';
-import { isHeldByMove, isNodeOutOfService, isPodTerminal, lastBackupOf, volumeMoveOf } from '@wherry/api/pod-logic';
+import {
+  isHeldByMove,
+  isNodeOutOfService,
+  isPodTerminal,
+  lastBackupOf,
+  staleNodesOf,
+  volumeMoveOf,
+} from '@wherry/api/pod-logic';
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, refOf, type Explanation, type Fault } from '../finding.ts';
@@ -96,7 +103,7 @@ function explainLoss(view: ClusterView, { claims, pods: [pod] }: Group): Explana
   return {
     reason: 'VolumeOnLostNode',
     cause: `The data of ${titleOfClaims(claims)} is on the node ${nodeName}, which ${state}.`,
-    evidence: claims.map((local) => describeBackup(view, local)),
+    evidence: claims.flatMap((local) => [describeBackup(view, local), ...describeOldFolders(local)]),
     repair: steps.join('\n'),
   };
 }
@@ -117,6 +124,13 @@ function describeBackup(view: ClusterView, { claim, volume }: LocalClaim): strin
   return `The latest backup of ${claim.metadata.name} is ${age} old. The node ${backup.node} saved it as ${backup.file}.`;
 }
 
+function describeOldFolders({ claim, volume }: LocalClaim): string[] {
+  const nodes = listNames(staleNodesOf(volume));
+  return nodes
+    ? [`A move may have left an old folder of ${claim.metadata.name} on ${nodes}; see wherry volume list.`]
+    : [];
+}
+
 function explainMove(view: ClusterView, { claims }: Group, { from, to, isRestore }: VolumeMove): Explanation {
   const verb = isRestore ? 'restore' : 'move';
   const again = volumeCommand(verb, claims, ...(isRestore ? ['--from', 'FILE'] : []), '--to', to);
@@ -124,11 +138,13 @@ function explainMove(view: ClusterView, { claims }: Group, { from, to, isRestore
   const isBeforeSwitch = claims.every(
     ({ volume }) => volumeMoveOf(volume)?.step !== 'finishing' && !volume.metadata.deletionTimestamp,
   );
-  const lost = (isBeforeSwitch && !isRestore ? [from, to] : [to]).find((name) => isLost(view, name));
+  const needsSource = !isRestore && claims.some(({ volume }) => volumeMoveOf(volume)?.step === 'stopping');
+  const lost = (needsSource ? [from, to] : [to]).find((name) => isLost(view, name));
   let steps = [note('If the command is still running, wait for it. Otherwise run it again:'), again];
   if (isBeforeSwitch && lost !== undefined)
     steps = [note(`If the node ${lost} does not return, cancel the ${verb}, and run wherry why again:`), cancel];
-  else if (isBeforeSwitch) steps.push(note(`Or cancel the ${verb}:`), `# ${cancel}`);
+  else if (isBeforeSwitch && (isRestore || !isLost(view, from)))
+    steps.push(note(`Or cancel the ${verb}:`), `# ${cancel}`);
   return {
     reason: 'VolumeMoveUnfinished',
     cause: `No pod can start with ${titleOfClaims(claims)}, because the ${verb} to the node ${to} is not finished.`,

@@ -3,7 +3,7 @@ import { mkdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { staleNodesOf, type PersistentVolume } from '@wherry/api';
 import { flushFolder, runProgram } from '@wherry/basics';
-import { mountsBelow } from '../disk/mounts.ts';
+import { isMounted, mountsBelow } from '../disk/mounts.ts';
 import { applySizeLimit, removeSizeLimit } from '../disk/size-limit.ts';
 import { VolumeRecords } from '../disk/volume-records.ts';
 import type { MoverOptions } from './move-context.ts';
@@ -52,6 +52,11 @@ export class MoveFolders {
     await removeFolder(this.incoming, this.#records);
   }
 
+  /** Turns the copy of a cancelled move into an old folder, and returns its path. */
+  async keepCopy(): Promise<string | void> {
+    if (existsSync(this.copy)) return this.#renameToOld(this.copy);
+  }
+
   /** Gives the verified copy the volume's path. */
   async activate(): Promise<void> {
     const hasCopy = existsSync(this.copy);
@@ -73,12 +78,17 @@ export class MoveFolders {
     const parent = dirname(this.current);
     const { name } = this.#volume.metadata;
     if (!existsSync(parent) && (await this.#records.has(name))) throw new Error(`${parent} is missing; mount its disk`);
-    if (!existsSync(this.current)) return this.#records.remove(name);
+    const old = existsSync(this.current) ? await this.#renameToOld(this.current) : undefined;
+    await this.#records.remove(name);
+    return old;
+  }
+
+  async #renameToOld(path: string): Promise<string> {
+    if (await isMounted(path)) throw new Error(`${path} is a mount point; unmount it`);
     const old = `${this.current}.old-${Date.now()}`;
     await this.#record(old);
-    await rename(this.current, old);
-    await flushFolder(parent);
-    await this.#records.remove(name);
+    await rename(path, old);
+    await flushFolder(dirname(old));
     this.#options.log.info({ path: old }, 'outdated volume folder set aside');
     return old;
   }

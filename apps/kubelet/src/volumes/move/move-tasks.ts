@@ -7,6 +7,7 @@ import { isMountedAnywhere, leavingFreeSpace, minFreeBytes, poll, runProgram } f
 import { unpackVolume } from '@wherry/basics/volume-tar';
 import { receiveFolder } from '../copy/receive-folder.ts';
 import { sendFolder } from '../copy/send-folder.ts';
+import { isMounted } from '../disk/mounts.ts';
 import { VolumeRecords } from '../disk/volume-records.ts';
 import { prepareProvisionedDirectory } from '../host-path.ts';
 import type { TaskContext } from './move-context.ts';
@@ -15,22 +16,32 @@ import { diskTimeoutMs, MoveFolders } from './move-folders.ts';
 const releaseTimeoutMs = 60_000;
 
 export const moveTasks = {
+  prepare,
   send,
   release,
   receive,
   unpack,
   activate: (context: TaskContext) => new MoveFolders(context.volume, context).activate(),
+  'keep-copy': (context: TaskContext) => new MoveFolders(context.volume, context).keepCopy(),
   'clean-up': (context: TaskContext) => new MoveFolders(context.volume, context).cleanUp(),
 };
+
+/** On the source, checks that the folder can be given up later. */
+async function prepare(context: TaskContext): Promise<void> {
+  const { name, annotations } = context.volume.metadata;
+  const { current } = new MoveFolders(context.volume, context);
+  // A volume has no folder until its first pod starts.
+  const isUsed =
+    annotations?.[localPath.usedAnnotation] !== 'false' || (await new VolumeRecords(context.rootDir).has(name));
+  await prepareProvisionedDirectory(current, isUsed);
+  if (await isMounted(await realpath(current)))
+    throw new Error(`${current} is a mount point, and only a plain folder can move`);
+}
 
 /** On the source, serves one request of the target. */
 async function send(context: TaskContext): Promise<void> {
   const { volume, move, stream, query, signal } = context;
-  const { name, annotations } = volume.metadata;
   const folders = new MoveFolders(volume, context);
-  // A volume has no folder until its first pod starts.
-  if (annotations?.[localPath.usedAnnotation] === 'false' && !(await new VolumeRecords(context.rootDir).has(name)))
-    await prepareProvisionedDirectory(folders.current, false);
   const workDir = await makeWorkDir(folders.outgoing, move.id);
   await sendFolder({ path: folders.current, workDir, request: query.get('request') ?? '', stream, signal });
 }

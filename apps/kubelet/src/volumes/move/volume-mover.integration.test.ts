@@ -87,6 +87,17 @@ test('a folder that the target has already is neither replaced nor renamed', asy
   expect(folders()).toEqual([name]);
 });
 
+test('the copy of a cancelled move can be kept, and a stale folder can be removed', async () => {
+  await run('unpack');
+  const kept = await run('keep-copy');
+  await run('unpack');
+  await record('switching');
+  await run('activate');
+  await annotate({ [volumeMove.staleNodesAnnotation]: 'b' });
+  await run('remove');
+  expect(folders().map((folder) => `${dir}/disk/${folder}`)).toEqual([kept]);
+});
+
 test('an archive that ends early is an error', async () => {
   const stream = new PassThrough().end(archive.subarray(0, -1024));
   await expect(run('unpack', { stream })).rejects.toThrow('did not arrive completely');

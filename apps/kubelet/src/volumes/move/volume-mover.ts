@@ -26,7 +26,7 @@ type MoveTask = Exclude<VolumeTask, 'remove'>;
 
 /** The tasks that each step allows on the source and on the target. */
 const allowedTasks: Record<VolumeMoveStep, Record<'from' | 'to', readonly MoveTask[]>> = {
-  copying: { from: ['send', 'clean-up'], to: ['receive', 'unpack', 'clean-up'] },
+  copying: { from: ['prepare', 'send', 'clean-up'], to: ['receive', 'unpack', 'keep-copy', 'clean-up'] },
   stopping: { from: ['release', 'send'], to: ['receive'] },
   switching: { from: [], to: ['activate'] },
   finishing: { from: ['clean-up'], to: [] },
@@ -65,25 +65,28 @@ export class VolumeMover {
   /** Renames the folders of volumes that have left while this node was away, so that no backup takes them as current. */
   async setStaleFoldersAside(signal: AbortSignal): Promise<void> {
     const checkAll = async (): Promise<void> => {
+      const errors: unknown[] = [];
       for (const { path } of await this.#records.list()) {
         const folder = parseVolumeFolderName(basename(path));
-        if (folder?.role === 'current') await this.#setAsideIfStale(folder.volume);
+        if (folder?.role === 'current') await this.#setAsideIfStale(folder.volume).catch((error) => errors.push(error));
       }
+      if (errors.length > 0) throw errors[0];
     };
     await retry(checkAll, { timeoutMs: 600_000, intervalMs: 30_000, signal }).catch((err: unknown) => {
       if (!signal.aborted) this.#options.log.warn({ err }, 'outdated volume folders not set aside');
     });
   }
 
-  async #setAsideIfStale(name: string): Promise<void> {
+  /** Returns the new path of the folder. */
+  async #setAsideIfStale(name: string): Promise<string | void> {
     const readIfStale = async (): Promise<PersistentVolume | undefined> => {
       const volume = await this.#read(name);
       return volume && staleNodesOf(volume).includes(this.#options.nodeName) ? volume : undefined;
     };
     if ((await readIfStale()) === undefined) return;
-    await this.#runs.run(name, Symbol(), async () => {
+    return this.#runs.run(name, Symbol(), async () => {
       const volume = await readIfStale();
-      if (volume !== undefined) await new MoveFolders(volume, this.#options).cleanUp();
+      if (volume !== undefined) return new MoveFolders(volume, this.#options).cleanUp();
     });
   }
 
@@ -100,13 +103,17 @@ export class VolumeMover {
     return { volume, move };
   }
 
-  /** Deletes an old folder, or an incomplete copy whose move has ended. */
+  /** Deletes an old or stale folder, or an incomplete copy whose move has ended. */
   async #remove(name: string): Promise<void> {
     const record = (await this.#records.list()).find(({ path }) => basename(path) === name);
     const folder = parseVolumeFolderName(name);
-    if (record === undefined || folder === undefined || folder.role === 'current')
-      throw new TaskRefusedError(`${name} is not a folder that a move has left on this node`);
-    if (folder.role === 'old') return removeFolder(record.path, this.#records);
+    const refusal = new TaskRefusedError(`${name} is not a folder that a move has left on this node`);
+    if (record === undefined || folder === undefined) throw refusal;
+    if (folder.role !== 'incoming') {
+      const old = folder.role === 'old' ? record.path : await this.#setAsideIfStale(folder.volume);
+      if (!old) throw refusal;
+      return removeFolder(old, this.#records);
+    }
     const checkUnused = async (): Promise<void> => {
       const volume = await this.#read(folder.volume);
       if (volume !== undefined && volumeMoveOf(volume) !== undefined)

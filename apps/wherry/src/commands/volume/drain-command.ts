@@ -3,7 +3,7 @@ import { keyOf } from '@wherry/client';
 import { bool, defineCommand, type Invocation } from '@wherry/command-line';
 import { drain, drainFlags, runDrain } from '@wherry/kubectl/drain';
 import { Progress } from '../../host/progress.ts';
-import { readClusterObjects } from '../../life-cycle/volume-moves/cluster-objects.ts';
+import { claimArguments, readClusterObjects } from '../../life-cycle/volume-moves/cluster-objects.ts';
 import { checkPlan, moveVolumes } from '../../life-cycle/volume-moves/move-volumes.ts';
 import { chooseTarget, volumesToDrain } from '../../life-cycle/volume-moves/plan-drain.ts';
 import { resultLines } from './move-commands.ts';
@@ -42,7 +42,14 @@ async function moveVolumesAway(
     const plan = { volumes: current, isRestore: false, force: flags.force };
     const to = await chooseTarget(client, cluster, node, plan);
     const volumes = checkPlan(cluster, { ...plan, to });
-    if (!isDryRun && volumes.length > 0) await moveVolumes({ ...options, ...plan, to, volumes });
+    if (!isDryRun && volumes.length > 0)
+      await moveVolumes({ ...options, ...plan, to, volumes }).catch((error: unknown) => {
+        options.progress.note(`an evicted pod starts on ${node} again only after: kubectl uncordon ${node}`);
+        options.progress.note(
+          `to choose the target yourself, use: wherry volume move ${claimArguments(volumes)} --to NODE`,
+        );
+        throw error;
+      });
     out(resultLines(volumes, `moved to ${to}${isDryRun ? ' (dry run)' : ''}`));
   }
 }

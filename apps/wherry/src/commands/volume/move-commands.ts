@@ -3,8 +3,9 @@ import { humanDuration } from '@wherry/basics';
 import { bool, defineCommand, string, UsageError, type Session } from '@wherry/command-line';
 import { Progress } from '../../host/progress.ts';
 import { openArchives } from '../../life-cycle/volume-moves/backup-archives.ts';
-import { cancelMoves } from '../../life-cycle/volume-moves/cancel-move.ts';
+import { cancelMoves } from '../../life-cycle/volume-moves/end-move.ts';
 import {
+  nodeNameOf,
   readClusterObjects,
   volumeOfClaim,
   type ClusterObjects,
@@ -36,8 +37,14 @@ wherry volume move data-db-0 --cancel`,
     const { cluster, named } = await findVolumes(session, args);
     const options = { client: await session.client(), progress: new Progress(io.stderr), signal: session.signal };
     if (flags.cancel) {
-      await cancelMoves(options, named);
-      return out(resultLines(named, 'move cancelled'));
+      const cancelled = await cancelMoves(options, cluster, named);
+      for (const {
+        metadata: { name },
+        spec,
+      } of cluster.nodes)
+        if (spec.unschedulable && cancelled.map(nodeNameOf).includes(name))
+          options.progress.note(`no pod starts on ${name} until you run: kubectl uncordon ${name}`);
+      return out(resultLines(cancelled, 'move cancelled'));
     }
     const plan = { to: flags.to, isRestore: false, force: flags.force };
     const volumes = checkPlan(cluster, { ...plan, volumes: named });

@@ -1,5 +1,5 @@
 import { basename } from 'node:path/posix';
-import { volumeMoveOf } from '@wherry/api';
+import { staleNodesOf, volumeMoveOf } from '@wherry/api';
 import { readNodeFolders, usedVolumesOf, type NodeFolder } from '@wherry/api/volume-usage';
 import { bool, CliError, defineCommand } from '@wherry/command-line';
 import { readClusterObjects, type ClusterObjects } from '../../life-cycle/volume-moves/cluster-objects.ts';
@@ -13,7 +13,7 @@ export const volumePruneCommand = defineCommand({
   usage: 'CLAIM... [flags]',
   description: `Delete the folders that moves of a claim have left behind, on all nodes.
 
-"wherry volume list" shows them as Old and Incoming. The folder that the claim uses is never deleted.`,
+"wherry volume list" shows them as Old, Incoming or Stale. The folder that the claim uses is never deleted.`,
   examples: `# Free the space on the node that the volume has left
 wherry volume prune data-db-0`,
   flags: { force: bool('Delete the folders even if the current data of the claim cannot be found') },
@@ -26,7 +26,7 @@ wherry volume prune data-db-0`,
       client.request({ method: 'GET', path, signal }),
     );
     for (const { node, reason } of unread) err(`Warning: ${node} is left out: ${printableLine(reason)}\n`);
-    const left = folders.filter(({ claim, role }) => keys.includes(claim) && role !== 'current');
+    const left = folders.filter((folder) => keys.includes(folder.claim) && isLeftBehind(cluster, folder));
     if (left.length === 0) return err(`No old folders of ${keys.join(', ')} found\n`);
     for (const folder of left) checkUnneeded(cluster, folders, folder, flags.force);
     for (const { node, path } of left) {
@@ -35,6 +35,11 @@ wherry volume prune data-db-0`,
     }
   },
 });
+
+function isLeftBehind({ volumes }: ClusterObjects, { role, volume, node, isMissing }: NodeFolder): boolean {
+  if (role !== 'current') return true;
+  return !isMissing && volumes.some((one) => one.metadata.name === volume && staleNodesOf(one).includes(node));
+}
 
 function checkUnneeded(cluster: ClusterObjects, all: readonly NodeFolder[], folder: NodeFolder, force: boolean): void {
   const volume = cluster.volumes.find(({ metadata }) => metadata.name === folder.volume);

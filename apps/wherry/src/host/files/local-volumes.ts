@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, statSync, utimesSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
+import { parseVolumeFolderName, type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
 import { writeFileAtomicallySync } from '@wherry/basics';
 import { exportRecordPath, isExportPath } from '@wherry/basics/nfs-export';
 import type { ClusterPaths } from '../paths.ts';
@@ -31,6 +31,18 @@ export function listLocalVolumes(paths: ClusterPaths): VolumeRecord[] {
   const unrecorded = claimPathsIn(join(paths.state, 'local-path')).filter((path) => !names.has(basename(path)));
   const shared = listExportedFolders(paths.kubeletRoot).flatMap(listExportedVolumes);
   return [...unrecorded.map((path) => ({ path, claim: '' })), ...recorded, ...shared];
+}
+
+/** Returns the volumes that have moved away, with their earlier paths, as long as this host keeps their old folders. */
+export function listDepartedVolumes(paths: ClusterPaths): VolumeRecord[] {
+  const folder = join(paths.kubeletRoot, volumeRecordsFolder);
+  const names = existsSync(folder) ? readdirSync(folder) : [];
+  return names.flatMap((name) => {
+    const parsed = parseVolumeFolderName(name);
+    if (parsed?.role !== 'old' || names.includes(parsed.volume)) return [];
+    const record = readJsonOrWarn<VolumeRecord>(join(folder, name), 'the last backup of its volume is not kept');
+    return record === undefined ? [] : [{ ...record, path: join(dirname(record.path), parsed.volume) }];
+  });
 }
 
 export function volumeRecordPath(paths: ClusterPaths, { path }: VolumeRecord): string {

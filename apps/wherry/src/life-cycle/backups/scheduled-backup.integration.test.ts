@@ -111,6 +111,18 @@ test('the other volumes are saved without one that fails, whose last copy stays'
   expect((await health()).problem).toBeUndefined();
 });
 
+test('the last backup of a volume that has moved away stays until its old folder is pruned', async () => {
+  host.addVolume('shop/other');
+  await backUp('01T08');
+  const record = `${host.paths.kubeletRoot}/persistent-volumes/$(basename ${volume})`;
+  host.sh(`mv ${volume} ${volume}.old-1; mv ${record} ${record}.old-1`);
+  for (const time of ['02T08', '03T08', '04T08']) expect((await backUp(time)).code).toBe(0);
+  expect(savedTimes()).toEqual(['01T08', '02T08', '03T08', '04T08']);
+  host.sh(`rm ${record}.old-1`);
+  await backUp('05T08');
+  expect(savedTimes()).toEqual(['03T08', '04T08', '05T08']);
+});
+
 test('the backup after a CA rotation stays out of a directory that was chosen for backups without keys', async () => {
   const { paths, record, directory } = host;
   expect(await openDirectoryForKeys(paths, { ...record, hostBackup: { directory } })).toBe(

@@ -11,6 +11,7 @@ import { controlPlanesOf, type Host } from '../../config/host.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
+import { listDepartedVolumes } from '../../host/files/local-volumes.ts';
 import { Progress } from '../../host/progress.ts';
 import { readManifest, readStoreSnapshot, verifyBackup } from '../../store/backups/archive.ts';
 import { makeBackup, makeVolumeBackup, type VolumeSource } from '../../store/backups/make-backup.ts';
@@ -95,7 +96,8 @@ async function addArchive(
 ): Promise<string> {
   const { directory } = schedule;
   const reservedBytes = source.volumes.length > 0 ? bytesReservedForPods(paths, directory) : 0;
-  const rotation = { ...schedule, reservedBytes, needed: await findLastCopies(schedule, source.omitted) };
+  const needed = await findLastCopies(schedule, [...source.omitted, ...listDepartedVolumes(paths)]);
+  const rotation = { ...schedule, reservedBytes, needed };
   if (host.role === 'worker') {
     const readAuthority = async (path: string) => (await readManifest(path))?.authority;
     return addBackup({ ...rotation, verify: verifyBackup, identify: readAuthority }, makeVolumeBackup(paths, source));

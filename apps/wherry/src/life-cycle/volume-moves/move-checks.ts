@@ -105,7 +105,8 @@ function targetProblem(cluster: ClusterObjects, users: readonly Pod[], plan: Mov
   );
   const fixed = left.find((volume) => !isLocalPath(volume));
   if (fixed !== undefined) return `a pod also uses the claim ${claimKeyOf(fixed)}, which ${to} cannot reach`;
-  if (left.length > 0)
+  // The claims of a pod can be in several backups.
+  if (left.length > 0 && !plan.isRestore)
     return `a pod uses several local claims, so name them all: ${claimArguments(withCompanions(cluster, volumes))}`;
   // A terminating pod and its successor would count twice.
   const active = users.filter(({ metadata }) => metadata.deletionTimestamp === undefined);

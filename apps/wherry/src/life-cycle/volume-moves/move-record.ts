@@ -120,7 +120,7 @@ export class MoveRecord {
   }
 
   /** Removes the records, and gives the volume its reclaim policy back. */
-  async close(): Promise<void> {
+  async close(reclaimPolicy = this.move.reclaimPolicy): Promise<void> {
     await retry(async () => {
       const record = await this.#api.get(replacementRecordName(this.name)).catch(ignoreNotFound);
       // Read after the record, so that this run never deletes the record of a later one.
@@ -131,7 +131,7 @@ export class MoveRecord {
       await this.#removeFinalizers(record);
     }, afterConflicts);
     await this.#change((volume) => {
-      volume.spec.persistentVolumeReclaimPolicy = this.move.reclaimPolicy;
+      volume.spec.persistentVolumeReclaimPolicy = reclaimPolicy;
       return annotated(volume, { [volumeMove.annotation]: undefined });
     });
   }

@@ -1,8 +1,7 @@
 import {
+  lastBackupOf,
   nodes,
-  persistentVolumeClaims,
   staleNodesOf,
-  volumeAnnotations,
   type VolumeMoveStep,
   type VolumeTask,
   type VolumeTaskProgress,
@@ -11,10 +10,10 @@ import { formatStorage } from '@wherry/api/volume-usage';
 import type { RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import type { Progress } from '../../host/progress.ts';
-import { cleanUpNode } from './cancel-move.ts';
-import { claimArguments, claimKeyOf, ignoreNotFound, liveClaimOf, readClusterObjects } from './cluster-objects.ts';
+import { claimArguments, claimKeyOf, liveClaimOf, nodeNameOf, readClusterObjects } from './cluster-objects.ts';
+import { closeMove, tryTask } from './end-move.ts';
 import { runKubeletTask, type VolumeArchive } from './kubelet-task.ts';
-import { moveProblem, type MovePlan } from './move-checks.ts';
+import { moveProblem, withCompanions, type MovePlan } from './move-checks.ts';
 import type { MoveRecord } from './move-record.ts';
 import { VolumeUsers, type EvictionOptions } from './volume-users.ts';
 
@@ -47,6 +46,9 @@ export class MoveSteps {
   }
 
   async run(): Promise<void> {
+    // An earlier run of a restore may have unpacked another backup.
+    if (this.#options.isRestore && this.#at('finishing').length === 0)
+      for (const record of this.#records) await record.goBack();
     if (this.#at('copying').length > 0) await this.#copyWhileRunning();
     if (this.#at('stopping').length > 0) await this.#stopAndCopyRest();
     if (this.#at('switching').length > 0) await this.#switch();
@@ -57,6 +59,15 @@ export class MoveSteps {
   async waitForPods(): Promise<void> {
     const { progress, to, volumes } = this.#options;
     if ((await this.#users.list()).length === 0) return;
+    if (this.#options.isRestore) {
+      const cluster = await readClusterObjects(this.#options.client);
+      const left = withCompanions(
+        cluster,
+        this.#records.map(({ volume }) => volume),
+      ).filter((one) => nodeNameOf(one) !== to);
+      if (left.length > 0)
+        return progress.warn(`the pod starts when these claims are restored too: ${claimArguments(left)}`);
+    }
     await progress.step(`start on ${to}`, async () => {
       const late = await this.#users.waitForStart();
       if (late === undefined) return;
@@ -67,6 +78,7 @@ export class MoveSteps {
   async #copyWhileRunning(): Promise<void> {
     const { progress, to, isRestore } = this.#options;
     const records = this.#at('copying');
+    for (const record of isRestore ? [] : records) await this.#task(record, 'from', 'prepare');
     for (const record of records.filter(({ volume }) => staleNodesOf(volume).includes(to))) {
       await this.#task(record, 'to', 'clean-up');
       await record.clearTarget();
@@ -112,20 +124,18 @@ export class MoveSteps {
   }
 
   async #finish(): Promise<void> {
-    const { client, progress, to, isRestore } = this.#options;
+    const { progress, to, isRestore } = this.#options;
     await this.#users.deleteStranded(to);
     for (const record of this.#records) {
       const { from } = record.move;
-      const old = isRestore ? '' : await cleanUpNode(this.#options, record, from);
-      if (old !== '')
+      const old = isRestore ? undefined : await tryTask(this.#options, record, from, 'clean-up');
+      if (old)
         progress.note(`${from} keeps ${old} until you run: wherry volume prune ${claimArguments([record.volume])}`);
-      const { name = '', namespace, uid } = record.volume.spec.claimRef ?? {};
-      const claims = client.resource(persistentVolumeClaims);
-      if ((await claims.get(name, { namespace }).catch(ignoreNotFound))?.metadata.uid === uid) {
-        const patch = { metadata: { annotations: { [volumeAnnotations.selectedNode]: to } } };
-        await claims.patch(name, patch, { type: 'merge', namespace }).catch(ignoreNotFound);
-      }
-      await record.close();
+      if (lastBackupOf(record.volume)?.node === from)
+        progress.note(
+          `${from} made the backups of ${claimKeyOf(record.volume)}; check that ${to} backs up its volumes too`,
+        );
+      await closeMove(this.#options, record);
     }
   }
 

@@ -1,7 +1,7 @@
 import { volumeMoveOf, type PersistentVolume } from '@wherry/api';
 import { CliError } from '@wherry/command-line';
-import { takeBack } from './cancel-move.ts';
 import { claimArguments, claimKeyOf, nodeNameOf, type ClusterObjects } from './cluster-objects.ts';
+import { takeBack } from './end-move.ts';
 import { moveProblem, type MovePlan } from './move-checks.ts';
 import { MoveRecord, TakenOverError } from './move-record.ts';
 import { ClaimDeletedError, MoveSteps, type MoveOptions } from './move-steps.ts';
@@ -12,10 +12,12 @@ import { ClaimDeletedError, MoveSteps, type MoveOptions } from './move-steps.ts'
  */
 export function checkPlan(cluster: ClusterObjects, plan: MovePlan): PersistentVolume[] {
   const volumes = plan.volumes.filter((volume) => volumeMoveOf(volume) !== undefined || nodeNameOf(volume) !== plan.to);
-  for (const volume of volumes) checkSameMove(volume, plan);
   const steps = volumes.map((volume) => volumeMoveOf(volume)?.step);
+  const hasSwitched = steps.includes('finishing');
+  for (const volume of volumes) checkSameMove(volume, plan, hasSwitched);
   // With verified copies, the source no longer matters.
-  if (steps.every((step) => step === 'switching' || step === 'finishing')) return volumes;
+  const isVerified = steps.every((step) => step === 'switching' || step === 'finishing');
+  if (volumes.length === 0 || (isVerified && (hasSwitched || !plan.isRestore))) return volumes;
   const problem = moveProblem(cluster, { ...plan, volumes });
   if (problem === undefined) return volumes;
   throw new CliError(steps.some((step) => step !== undefined) ? `${problem}\n${cancelAdvice(volumes)}` : problem);
@@ -37,11 +39,11 @@ export async function moveVolumes(options: MoveOptions): Promise<void> {
   await steps.waitForPods();
 }
 
-function checkSameMove(volume: PersistentVolume, plan: MovePlan): void {
+function checkSameMove(volume: PersistentVolume, plan: MovePlan, hasSwitched: boolean): void {
   const move = volumeMoveOf(volume);
   if (move === undefined) return;
-  const hasSwitched = move.step === 'finishing';
-  if (move.to === plan.to && (hasSwitched || move.isRestore === plan.isRestore)) return;
+  const isOnlySwitchLeft = move.step === 'finishing' || (hasSwitched && move.step === 'switching');
+  if (move.to === plan.to && (isOnlySwitchLeft || move.isRestore === plan.isRestore)) return;
   const finish = `First finish that move: wherry volume move ${claimArguments([volume])} --to ${move.to}`;
   const state = `the claim ${claimKeyOf(volume)} is being ${move.isRestore ? 'restored' : 'moved'} to ${move.to}`;
   throw new CliError(`${state}\n${hasSwitched ? finish : cancelAdvice([volume])}`);
@@ -56,7 +58,8 @@ async function recover(options: MoveOptions, records: readonly MoveRecord[], isU
   try {
     if (isUseless) {
       // A node that does not answer is usually the cause of the failure, which is reported already.
-      await takeBack({ client: options.client, progress: { warn: () => undefined } }, records);
+      const progress = { warn: () => undefined, note: (text: string) => options.progress.note(text) };
+      await takeBack({ client: options.client, progress }, records, false);
       return 'The move was cancelled.';
     }
     for (const record of records) await record.goBack();

@@ -1,5 +1,12 @@
-import { isPodReady, pods, type PersistentVolume, type Pod } from '@wherry/api';
-import { isConflict, isNotFound, isTooManyRequests } from '@wherry/apimachinery';
+import {
+  isPodReady,
+  podDisruptionBudgets,
+  pods,
+  type PersistentVolume,
+  type Pod,
+  type PodDisruptionBudget,
+} from '@wherry/api';
+import { isConflict, isNotFound, isTooManyRequests, matchesLabelSelector } from '@wherry/apimachinery';
 import { poll } from '@wherry/basics';
 import type { ResourceClient, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
@@ -19,12 +26,14 @@ export interface EvictionOptions {
 /** The pods of some volumes of one namespace. */
 export class VolumeUsers {
   readonly #api: ResourceClient<Pod>;
+  readonly #budgets: ResourceClient<PodDisruptionBudget>;
   readonly #volumes: readonly PersistentVolume[];
   readonly #options: EvictionOptions;
   readonly #signal: AbortSignal;
 
   constructor(client: RestClient, volumes: readonly PersistentVolume[], options: EvictionOptions, signal: AbortSignal) {
     this.#api = client.resource(pods);
+    this.#budgets = client.resource(podDisruptionBudgets);
     this.#volumes = volumes;
     this.#options = options;
     this.#signal = signal;
@@ -37,7 +46,16 @@ export class VolumeUsers {
 
   /** Returns the name of a pod whose disruption budget forbids its eviction now. */
   async findProtected(): Promise<string | undefined> {
-    for (const pod of await this.#scheduled()) if (!(await this.#evict(pod, true))) return pod.metadata.name;
+    const running = await this.#scheduled();
+    for (const pod of running) if (!(await this.#evict(pod, true))) return pod.metadata.name;
+    // A dry run counts only its own pod, but all pods must be away at once.
+    const ready = running.filter((pod) => isPodReady(pod) && pod.metadata.deletionTimestamp === undefined);
+    if (ready.length < 2 || this.#options.ignoresBudgets) return undefined;
+    const budgets = await this.#budgets.list({ namespace: ready[0]?.metadata.namespace, signal: this.#signal });
+    for (const { spec, status } of budgets.items) {
+      const selected = ready.filter(({ metadata }) => matchesLabelSelector(spec?.selector, metadata.labels));
+      if (selected.length > (status?.disruptionsAllowed ?? 0)) return selected[0]?.metadata.name;
+    }
     return undefined;
   }
 

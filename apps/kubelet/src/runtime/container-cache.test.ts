@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { ObservedContainer } from '../pod/state/observed-pod.ts';
 import { ContainerCache } from './container-cache.ts';
 import type { RuntimeStatus, ContainerRuntime } from './container-runtime.ts';
@@ -45,6 +45,20 @@ test('after a restart of the runtime, the end of a sandbox is known before that 
   state = 'exited';
   await cache.relist();
   expect(seen[0]).toEqual([false, 'running']);
+});
+
+test('a container whose start hangs does not hide the others', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const cache = cacheOf({
+    list: async () => [
+      { id: 'hangs', isSandbox: false, state: 'created' },
+      { id: 'c', isSandbox: false, state: 'running' },
+    ],
+    status: async (id) => (id === 'c' ? container({ state: 'running' }) : Promise.withResolvers<undefined>().promise),
+  });
+  await Promise.all([cache.relist(), vi.advanceTimersByTimeAsync(30_000)]);
+  expect(cache.pod(pod.uid).containers).toHaveLength(1);
 });
 
 test('a container that is newer than the list is kept, and one that is gone is forgotten', async () => {

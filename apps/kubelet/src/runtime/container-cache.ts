@@ -17,6 +17,9 @@ import { MissedOomKills } from './missed-oom-kills.ts';
 import type { PodLogLinks } from './pod-logs.ts';
 import { RuntimeError } from './runtime-error.ts';
 
+/** Time for which relist() waits for the inspections of containers that are being started. */
+const startPatienceMs = 30_000;
+
 /** Provides the addresses of sandboxes in the pod network. */
 export interface SandboxAddresses {
   /** The addresses of the node, which decide the order of a pod's. */
@@ -104,11 +107,17 @@ export class ContainerCache {
     };
     // A container that is missing from the list may be newer than the list. Only its inspection shows that it is gone.
     for (const id of new Set(this.#byId.keys()).difference(ids)) await this.refresh(id).catch(postpone);
+    const starting: string[] = [];
     // Sandboxes are inspected first. If the kubelet learnt about an exited container first, it would restart the
     // container in a sandbox that has ended too.
     for (const one of listed.toSorted((a, b) => Number(b.isSandbox) - Number(a.isSandbox))) {
-      if (!isListedAs(this.#byId.get(one.id), one.state)) await this.refresh(one.id).catch(postpone);
+      if (isListedAs(this.#byId.get(one.id), one.state)) continue;
+      if (one.state === 'created' && !one.isSandbox) starting.push(one.id);
+      else await this.refresh(one.id).catch(postpone);
     }
+    // Docker locks a container during its start, which hangs if the server of a volume goes away at that moment. The
+    // next round repeats an inspection that fails after the wait.
+    await waitAtMost(Promise.all(starting.map((id) => this.refresh(id).catch(postpone))), startPatienceMs);
     if (refusals[0] !== undefined) throw refusals[0];
   }
 
@@ -162,6 +171,12 @@ export class ContainerCache {
     this.#byPod.set(found.pod.uid, members);
     if (before === undefined || JSON.stringify(before) !== JSON.stringify(found)) this.#onChange(found.pod.uid);
   }
+}
+
+async function waitAtMost(task: Promise<unknown>, timeoutMs: number): Promise<void> {
+  const late = Promise.withResolvers<void>();
+  const timer = setTimeout(late.resolve, timeoutMs);
+  await Promise.race([task, late.promise]).finally(() => clearTimeout(timer));
 }
 
 /** Keeps the user of a container, which the runtime reports only while the container runs. */

@@ -24,7 +24,7 @@ import { openHostRuntime } from '../../runtimes/open-runtime.ts';
 import { restoreSysctls } from '../steps/sysctls.ts';
 import { removeContainers, removeNetworkRules, removePodNetworkInterfaces, removePodCgroups } from './clean-host.ts';
 import { type RemovalOptions, removeFiles, removeRunFiles } from './remove-files.ts';
-import { detachSilentNfs, findNfsVolumes } from './silent-nfs.ts';
+import { cancellingSilentNfs, detachNfsVolumes } from './silent-nfs.ts';
 import { type Leftovers, formatLeftovers } from './volume-data.ts';
 
 const logindSetting = '/run/systemd/logind.conf.d/zz-wherry-kubelet.conf';
@@ -55,11 +55,9 @@ export function stopDaemons(step: Step, paths: ClusterPaths): Promise<void> {
  * @returns false if containers may remain, because the runtime does not answer
  */
 export async function undoHostChanges(step: Step, paths: ClusterPaths, runtimeEndpoint: string): Promise<boolean> {
-  const nfsVolumes = findNfsVolumes(paths);
-  if (nfsVolumes.length > 0) await step('NFS volumes', () => detachSilentNfs(nfsVolumes));
   const runtime = await openHostRuntime(runtimeEndpoint);
   if (runtime !== undefined) {
-    await step('containers', () => removeContainers(runtime, paths));
+    await step('containers', () => cancellingSilentNfs(paths, () => removeContainers(runtime, paths)));
     await step('images', () => runtime.removeImages());
   }
   await undoRegistries(step, paths, runtimeEndpoint);
@@ -68,6 +66,7 @@ export async function undoHostChanges(step: Step, paths: ClusterPaths, runtimeEn
   await step('pod network', removePodNetworkInterfaces);
   await step('mounts', async () => {
     removeKubeletLink(paths);
+    await detachNfsVolumes(paths);
     return await unmountVolumes(paths);
   });
   const nfsExport = new NfsExport(paths.kubeletRoot);

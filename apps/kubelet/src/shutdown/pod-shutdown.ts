@@ -2,7 +2,8 @@ import { isPodTerminal } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import { nodeReference } from '../events.ts';
 import { isCritical, runningContainers } from '../pod/state/pod-properties.ts';
-import { unmountNfsForShutdown } from '../volumes/nfs/shutdown.ts';
+import { nfsShutdownMs, unmountNfsForShutdown } from '../volumes/nfs/shutdown.ts';
+import type { CsiPlugin } from '../volumes/csi-plugin.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import type { PodManager } from '../worker/pod-manager.ts';
 import type { PodWorker } from '../worker/pod-worker.ts';
@@ -11,6 +12,7 @@ import type { ShutdownHandler } from './follow-shutdown.ts';
 export interface PodShutdownOptions {
   readonly parts: KubeletComponents;
   readonly manager: PodManager;
+  readonly csi: CsiPlugin;
   /** The time for all pods, including the critical ones. */
   readonly gracePeriodMs: number;
   /** The time for critical pods; 0 for a third of the whole time. */
@@ -34,7 +36,7 @@ export function podShutdown(options: PodShutdownOptions): ShutdownHandler {
     parts.recorder.event(nodeReference(parts.nodeName), 'Normal', 'Shutdown', message);
   };
   return {
-    limitMs: taintTimeoutMs + gracePeriodMs + 2 * killTimeoutMs + reportTimeoutMs,
+    limitMs: taintTimeoutMs + gracePeriodMs + 2 * killTimeoutMs + nfsShutdownMs + reportTimeoutMs,
     async stop(signal) {
       parts.log.info({ node: parts.nodeName }, 'node is shutting down');
       announce(true, 'Shutdown manager detected shutdown event');
@@ -45,9 +47,12 @@ export function podShutdown(options: PodShutdownOptions): ShutdownHandler {
       const { ordinary = [], critical = [] } = Object.groupBy(active, ({ pod }) =>
         isCritical(pod) ? 'critical' : 'ordinary',
       );
-      await stopPods(parts, ordinary, gracePeriodMs - criticalMs, signal);
+      await stopPodsAndUnmount(options, ordinary, gracePeriodMs - criticalMs, signal);
       await stopPods(parts, critical, criticalMs, signal);
-      await unmountNfsForShutdown(parts.rootDir, parts.log).catch((err: unknown) =>
+      const stuck = active
+        .map(({ uid }) => uid)
+        .filter((uid) => runningContainers(parts.containerCache.pod(uid)).length > 0);
+      await unmountNfsForShutdown(parts.rootDir, stuck, parts.log).catch((err: unknown) =>
         parts.log.warn({ err }, 'nfs volumes not unmounted for the shutdown'),
       );
       const isReported = ({ uid, history }: PodWorker): boolean =>
@@ -57,6 +62,21 @@ export function podShutdown(options: PodShutdownOptions): ShutdownHandler {
     },
     resume: () => announce(false, 'Shutdown manager detected shutdown cancellation'),
   };
+}
+
+/** CSI drivers are usually critical pods. They must unmount the volumes of the other pods before they stop. */
+async function stopPodsAndUnmount(
+  { parts, csi }: PodShutdownOptions,
+  workers: readonly PodWorker[],
+  periodMs: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const uids = new Set(workers.map(({ uid }) => uid));
+  const [, hasUnmounted] = await Promise.all([
+    stopPods(parts, workers, periodMs, signal),
+    poll(() => !csi.hasPendingUnmounts(uids), { timeoutMs: periodMs + killTimeoutMs, intervalMs, signal }),
+  ]);
+  if (!hasUnmounted) parts.log.warn({}, 'CSI volumes not unmounted in time for the shutdown');
 }
 
 async function stopPods(

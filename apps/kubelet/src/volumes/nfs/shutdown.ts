@@ -1,49 +1,56 @@
 import { realpath, writeFile } from 'node:fs/promises';
 import { relative } from 'node:path';
-import { readMountTable, type MountEntry } from '@wherry/basics';
+import { poll, readMountTable, type MountEntry } from '@wherry/basics';
 import { ignoreMissing } from '../../files.ts';
 import type { Logger } from '../../logger.ts';
-import { detach } from './mount.ts';
-import { askServer } from './run-on-nfs.ts';
+import { isMounted } from '../disk/mounts.ts';
+import { detachFlags } from './mount.ts';
+import { answerTimeoutMs, askServer, runOnNfs } from './run-on-nfs.ts';
 import { removalMountsFolder } from './shared-cleaner.ts';
 
-const answerTimeoutMs = 5_000;
+const unmountTimeoutMs = 5_000;
+const cancelTimeoutMs = 10_000;
+/** The time that unmountNfsForShutdown() can take while a server is away. */
+export const nfsShutdownMs = answerTimeoutMs + cancelTimeoutMs + unmountTimeoutMs;
 
 /**
  * Unmounts the NFS volumes that are left after the pods were stopped for a shutdown. A server on this host still runs
- * at that time. If a server is away, the requests to it are cancelled, and unwritten data is lost. Otherwise their
- * processes could not be killed, and systemd would wait for each of them.
+ * at that time. A process with open files cannot end while its server is away, and systemd would wait for it.
+ * So the requests to such a server are cancelled, and unwritten data is lost.
+ * @param stuckPods the uids of the pods whose containers have not ended
  */
-export async function unmountNfsForShutdown(rootDir: string, log: Logger): Promise<void> {
+export async function unmountNfsForShutdown(rootDir: string, stuckPods: readonly string[], log: Logger): Promise<void> {
   const root = await realpath(rootDir);
-  const own = readMountTable()
-    .filter(({ path }) => path.startsWith(`${root}/`))
-    .reverse();
-  const volumes = own.filter(({ path }) => isNfsVolume(relative(root, path)));
-  const devices = new Set(volumes.map(({ device }) => device));
+  const own = readMountTable().filter(({ path }) => path.startsWith(`${root}/`));
   // The mounts of subPaths have the device of their volume.
-  await Promise.all(
-    [...devices].map((wanted) =>
-      unmountExport(
-        own.filter(({ device }) => device === wanted),
-        log,
-      ),
-    ),
-  );
+  const unmounts = [...Map.groupBy(own, ({ device }) => device).values()].map(async (mounts) => {
+    const volumes = mounts.filter(({ path }) => isNfsVolume(relative(root, path)));
+    if (volumes.length === 0) return;
+    const suspects = volumes.filter(({ path }) => stuckPods.some((uid) => path.startsWith(`${root}/pods/${uid}/`)));
+    await Promise.all(suspects.map((mount) => cancelIfServerIsAway(mount, log)));
+    // systemd unmounts whatever stays.
+    await Promise.all(
+      mounts.map(({ path }) => runOnNfs('umount', [...detachFlags, '--', path], { timeoutMs: unmountTimeoutMs })),
+    );
+  });
+  await Promise.all(unmounts);
 }
 
 function isNfsVolume(path: string): boolean {
   return /^pods\/[^/]+\/volumes\/kubernetes\.io~nfs\/[^/]+$/.test(path) || path.startsWith(`${removalMountsFolder}/`);
 }
 
-async function unmountExport(mounts: readonly MountEntry[], log: Logger): Promise<void> {
-  // Pod workers unmount at the same time, so one path alone could already be a local directory.
-  const answers = await Promise.all(mounts.map(({ path }) => askServer(path, answerTimeoutMs)));
-  const silent = mounts.find((_, index) => answers[index]?.exitCode === null);
-  if (silent !== undefined) {
-    log.warn({ path: silent.path }, 'requests to an nfs server cancelled for the shutdown');
-    // Linux has this file since 6.5. It also fails later requests, while --force fails only the pending ones.
-    await writeFile(`/sys/fs/nfs/${silent.device}/shutdown`, '1', { flag: 'r+' }).catch(ignoreMissing);
-  }
-  await Promise.all(mounts.map(({ path }) => detach(path, silent === undefined ? [] : ['--force'])));
+async function cancelIfServerIsAway({ path, device }: MountEntry, log: Logger): Promise<void> {
+  if ((await askServer(path)).exitCode !== null) return;
+  log.warn({ path }, 'requests to an nfs server cancelled for the shutdown');
+  // Linux has this file since 6.5. It also fails all later requests.
+  await writeFile(`/sys/fs/nfs/${device}/shutdown`, '1', { flag: 'r+' }).catch(ignoreMissing);
+  // --force fails only the pending requests, and an ending process sends new ones for each open file. So copies of the
+  // mount are forced, until the pod has ended and its worker has unmounted the volume.
+  const force = ['--mount', 'umount', '--force', ...detachFlags, '--', path];
+  const hasEnded = async (): Promise<boolean> => {
+    await runOnNfs('unshare', force, { timeoutMs: unmountTimeoutMs });
+    return !(await isMounted(path));
+  };
+  await poll(hasEnded, { timeoutMs: cancelTimeoutMs });
 }

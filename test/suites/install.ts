@@ -59,11 +59,15 @@ export const installSuites: readonly Suite[] = [
     files: ['test/install/tarball/arm64'],
     covers: bundle,
   },
+<<<<<<< ours
   ...['01', '02', '03', '04', '05', '06', '09', '1'].map(
+=======
+  ...['01', '02', '03', '04', '05', '06', '08', '09', '1'].map(
+>>>>>>> theirs
     (part): Suite => ({
       name: `vm-${part}`,
       level: 'soak',
-      minutes: 25,
+      minutes: part === '08' ? 60 : 25,
       files: ['test/install/vm/trial', part],
       covers: [],
       alone: true,

@@ -60,7 +60,6 @@ test('a volume moves with its pod, and its old folder stays until the printed co
   const before = await specs();
   const { stdout, stderr } = await plane.wherry(shop.moveTo(right));
   expect(stdout, stderr).toBe('persistentvolumeclaim/shop moved to host3\n');
-  console.log('SHOWN', stderr, await plane.wherryOk(['volume', 'list']));
   await shop.expectMoved(left, right);
   expect(await specs()).toBe(before);
   expect(await plane.wherryOk(shop.moveTo(right))).toContain('is already on host3');

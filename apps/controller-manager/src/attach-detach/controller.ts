@@ -6,6 +6,7 @@ import {
   persistentVolumes,
   pods,
   volumeAttachments,
+  isNodeOutOfService,
   isNodeReady,
   type Node,
   type Pod,
@@ -14,7 +15,7 @@ import {
 import { keyOf } from '@wherry/client';
 import { changeInput, objectInput, type Cache, type Controller } from '../runner/controller.ts';
 import { attachedVolumeAnnotation, csiVolumesOf } from '../runner/indexes.ts';
-import { attachedVolumesOf, isManaged, isOutOfService } from './node-volumes.ts';
+import { attachedVolumesOf, isManaged } from './node-volumes.ts';
 import { reconcileAttachments, type DetachOptions } from './reconcile.ts';
 import { needsVolumes, readAttachView, type AttachMemory, type AttachView } from './view.ts';
 
@@ -65,7 +66,9 @@ function affectedByNode(old: Node | undefined, node: Node | undefined, cache: Ca
 
 /** The properties of a node that affect all its volumes. */
 function stateOf(node: Node | undefined): string {
-  return node === undefined ? '' : [isNodeReady(node), isOutOfService(node), node.metadata.uid, isManaged(node)].join();
+  return node === undefined
+    ? ''
+    : [isNodeReady(node), isNodeOutOfService(node), node.metadata.uid, isManaged(node)].join();
 }
 
 function difference(a: readonly string[], b: readonly string[]): Set<string> {

@@ -5,11 +5,6 @@ export function isManaged(node: Node | undefined): node is Node {
   return node?.metadata.annotations?.[controllerManagedAttachAnnotation] !== undefined;
 }
 
-/** Whether an administrator has declared that the node is switched off. */
-export function isOutOfService(node: Node): boolean {
-  return node.spec.taints?.some(({ key }) => key === 'node.kubernetes.io/out-of-service') === true;
-}
-
 export function attachedVolumesOf(node: Node | undefined): string[] {
   return node?.status?.volumesAttached?.map(({ name }) => name) ?? [];
 }

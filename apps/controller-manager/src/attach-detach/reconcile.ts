@@ -1,8 +1,15 @@
-import { allowsMultiAttach, uniqueVolumeName, isNodeReady, type Node, type VolumeAttachment } from '@wherry/api';
+import {
+  allowsMultiAttach,
+  uniqueVolumeName,
+  isNodeOutOfService,
+  isNodeReady,
+  type Node,
+  type VolumeAttachment,
+} from '@wherry/api';
 import { attachedVolumeAnnotation } from '../runner/indexes.ts';
 import type { CreateStep, DeleteStep, PatchStep, Plan, PlannedEvent } from '../runner/plan.ts';
 import { attachFailed, attachSucceeded, multiAttachRefused } from './events.ts';
-import { attachedVolumesOf, isManaged, isOutOfService, listAsAttached, unlistAsAttached } from './node-volumes.ts';
+import { attachedVolumesOf, isManaged, listAsAttached, unlistAsAttached } from './node-volumes.ts';
 import { attachmentName, type AttachMemory, type AttachView, type VolumeUser } from './view.ts';
 
 export interface DetachOptions {
@@ -118,7 +125,7 @@ class Round {
   #mayDetach(nodeName: string, node: Node | undefined): boolean {
     const since = this.#view.memory?.unwantedSince.get(nodeName) ?? this.#now;
     this.#unwantedSince.set(nodeName, since);
-    if (node && (!node.status?.volumesInUse?.includes(this.#volumeName) || isOutOfService(node))) return true;
+    if (node && (!node.status?.volumesInUse?.includes(this.#volumeName) || isNodeOutOfService(node))) return true;
     if ((node && isNodeReady(node)) || !this.#options.forcesDetachOnTimeout) return false;
     const remainingMs = since + maxWaitForUnmountMs - this.#now;
     if (remainingMs > 0) this.#requeueAfter(remainingMs);

@@ -4,6 +4,7 @@ import {
   enforceSizeAnnotation,
   enforceSizeParameter,
   localPath,
+  localPathAffinity,
   volumeAnnotations,
   type Node,
   type PersistentVolume,
@@ -30,7 +31,6 @@ export interface LocalVolumeView {
 }
 
 const defaultNodePath = '/var/lib/wherry/local-path';
-const hostname = 'kubernetes.io/hostname';
 
 /**
  * Creates the volume of a claim on the node of its first pod. The kubelet creates the directory when the pod mounts it.
@@ -41,7 +41,6 @@ export function reconcileClaim({ claim, storageClass, node }: VolumeProvisioning
   const problem = folderProblem(claim) ?? problemOf(claim, nodePath, node) ?? enforceSizeProblem(storageClass);
   if (problem !== undefined) return refuseClaim(claim, storageClass, problem);
   const nodeName = node?.metadata.name ?? '';
-  const values = [node?.metadata.labels?.[hostname] ?? nodeName];
   return createVolume(claim, storageClass, {
     annotations: {
       [volumeAnnotations.selectedNode]: nodeName,
@@ -49,9 +48,7 @@ export function reconcileClaim({ claim, storageClass, node }: VolumeProvisioning
     },
     spec: {
       hostPath: { path: join(nodePath, volumeNameOf(claim)), type: 'DirectoryOrCreate' },
-      nodeAffinity: {
-        required: { nodeSelectorTerms: [{ matchExpressions: [{ key: hostname, operator: 'In', values }] }] },
-      },
+      nodeAffinity: node && localPathAffinity(node),
     },
   });
 }

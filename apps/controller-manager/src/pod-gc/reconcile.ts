@@ -1,4 +1,4 @@
-import { isPodTerminal, readyCondition, type Node, type Pod } from '@wherry/api';
+import { isNodeOutOfService, isPodTerminal, readyCondition, type Node, type Pod } from '@wherry/api';
 import { formatTime } from '@wherry/client';
 import type { DeleteStep, PatchStep, Plan, Verification } from '../runner/plan.ts';
 
@@ -16,7 +16,6 @@ export interface PodGcMemory {
 const periodMs = 20_000;
 /** Delay before the pods of a deleted node are deleted, because the node may register again. */
 const missingNodeDelayMs = 40_000;
-const outOfService = 'node.kubernetes.io/out-of-service';
 
 /** Deletes pods that no kubelet manages any more, and the oldest finished pods if there are too many. */
 export function reconcilePodGc(view: PodGcView, now: number): Plan<PodGcMemory> {
@@ -74,7 +73,7 @@ function excessTerminated({ pods, terminatedThreshold }: PodGcView): Pod[] {
 export function isOutOfService(node: Node | undefined): boolean {
   if (node === undefined) return false;
   const ready = readyCondition(node)?.status;
-  return ready !== 'True' && node.spec.taints?.some((taint) => taint.key === outOfService) === true;
+  return ready !== 'True' && isNodeOutOfService(node);
 }
 
 function markFailed(pod: Pod, message: string | undefined, now: number): PatchStep {

@@ -59,11 +59,7 @@ export const installSuites: readonly Suite[] = [
     files: ['test/install/tarball/arm64'],
     covers: bundle,
   },
-<<<<<<< ours
-  ...['01', '02', '03', '04', '05', '06', '09', '1'].map(
-=======
   ...['01', '02', '03', '04', '05', '06', '08', '09', '1'].map(
->>>>>>> theirs
     (part): Suite => ({
       name: `vm-${part}`,
       level: 'soak',

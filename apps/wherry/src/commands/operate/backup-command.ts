@@ -30,10 +30,10 @@ control plane. It also works if the apiserver is stopped, or the store has no ma
 The file contains the key of the cluster's certificate authority, all Secrets and the keys of encryption at rest. Whoever
 can read it controls the cluster. "wherry restore" reads the file.
 
-With --volumes, the file also contains the data of the local-path volumes of this host. On a worker, and with --claim, it
-contains only volumes. Files are read while pods write them, so a running database needs a dump. The annotations
-pre.hook.backup.wherry.io/command and post.hook.backup.wherry.io/command of a pod name commands that run in the pod
-before and after its volumes are saved.`,
+With --volumes, the file also contains the data of the local-path and exported volumes of this host. On a worker, and
+with --claim, it contains only volumes. Files are read while pods write them, so a running database needs a dump.
+The annotations pre.hook.backup.wherry.io/command and post.hook.backup.wherry.io/command of a pod name commands
+that run in the pod before and after its volumes are saved.`,
   examples: `# Make a backup, and verify it
 wherry backup ~/wherry.backup
 wherry etcd snapshot status ~/wherry.backup
@@ -41,7 +41,7 @@ wherry etcd snapshot status ~/wherry.backup
 # Save the data of one claim, on the host of its volume
 wherry backup --volumes --claim=default/data-db-0 ~/db.backup`,
   flags: {
-    volumes: bool('Include the data of the local-path volumes of this host'),
+    volumes: bool('Include the data of the local-path and exported volumes of this host'),
     claim: string('Save only the volume of this claim, as NAMESPACE/NAME; implies --volumes'),
     'skip-hooks': bool('Save volumes as they are, without running the backup hooks of their pods'),
     scheduled: bool('Make the scheduled backup of this host now, and run its backup.command'),

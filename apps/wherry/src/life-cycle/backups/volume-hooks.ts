@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { backupHooks, type HookedVolumes, type VolumeRecord } from '@wherry/api';
 import { humanDuration, isMountedAnywhere } from '@wherry/basics';
@@ -158,5 +158,6 @@ function isInUse({ path }: VolumeRecord): boolean {
   // Pods reach a shared volume through NFS, also on the node that exports it.
   const mounts = readFileSync('/proc/self/mounts', 'utf8').split('\n');
   if (mounts.some((line) => line.split(' ')[0]?.endsWith(`/${basename(path)}`))) return true;
-  return existsSync(path) && isMountedAnywhere(realPathOf(path));
+  const realPath = realPathOf(path);
+  return realPath !== undefined && isMountedAnywhere(realPath);
 }

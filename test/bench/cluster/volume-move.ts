@@ -6,7 +6,7 @@ import { startHosts } from '../../harness/hosts/hosts.ts';
 import { peerImage } from '../../harness/hosts/peers.ts';
 import { Owner } from '../../harness/hosts/ssh-hosts.ts';
 import { eventually } from '../../harness/wait.ts';
-import { Database } from '../../hosts/moves/database.ts';
+import { Database } from '../../harness/hosts/postgres-under-writes.ts';
 import { compareTurns, count, type Table, turns } from '../report.ts';
 
 const sizeMib = Number(process.env['BENCH_MIB'] ?? 1024);

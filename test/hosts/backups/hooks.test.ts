@@ -8,7 +8,7 @@ import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { peerImage } from '../../harness/hosts/peers.ts';
 import { checkoutRoot, kubectl, wherry } from '../../harness/programs.ts';
 import { eventually } from '../../harness/wait.ts';
-import { loadPostgresImage, postgresManifest } from './postgres.ts';
+import { loadPostgresImage, postgresManifest } from '../../harness/hosts/postgres.ts';
 
 const manual = readFileSync(`${checkoutRoot}docs/backup-and-restore.md`, 'utf8');
 /** This pre hook goes on when the test creates the file `go`. */

@@ -6,7 +6,7 @@ import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { checkoutRoot, kubectl, wherry } from '../../harness/programs.ts';
 import { eventually } from '../../harness/wait.ts';
-import { loadPostgresImage, postgresManifest } from './postgres.ts';
+import { loadPostgresImage, postgresManifest } from '../../harness/hosts/postgres.ts';
 
 let hosts: Hosts;
 let plane: Host;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { startHosts } from '../../harness/hosts/hosts.ts';
 import { makeClusterWithOwnDisks } from '../../harness/hosts/own-disks.ts';
-import { Database } from './database.ts';
+import { Database } from '../../harness/hosts/postgres-under-writes.ts';
 
 test('PostgreSQL with 1 GiB leaves a drained node under constant writes, with each acknowledged row', async () => {
   await using hosts = await startHosts(3);

@@ -1,12 +1,11 @@
 import type { Pod } from '@wherry/api';
-import { GrpcError } from '@wherry/grpc';
 import { eventually } from '@wherry/harness/wait';
 import { expect, test, vi } from 'vitest';
 import { CsiScene } from '../testing/csi-scene.ts';
 import { podShutdown, type PodShutdownOptions } from './pod-shutdown.ts';
 
 const hourMs = 3_600_000;
-const refuse = () => Promise.reject(new GrpcError('Internal', 'busy'));
+const refuse = () => Promise.reject(new Error('busy'));
 
 /** A node with a pod that uses a CSI volume, and the critical pod of the driver. Their containers end at once. */
 async function startNode() {

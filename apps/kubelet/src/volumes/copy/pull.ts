@@ -1,5 +1,6 @@
 import { realpath } from 'node:fs/promises';
 import { type Duplex, PassThrough, type Readable, Writable } from 'node:stream';
+import { callbackify } from 'node:util';
 import { Channel, writeIfOpen } from './channel.ts';
 import { checkFreeSpace } from './free-space.ts';
 import { readRecords, runGroup } from './process-group.ts';
@@ -70,7 +71,7 @@ export async function pull(target: Target, pass: Pass): Promise<string | undefin
         // Without "./", rsync takes a name that starts with # or ; for a comment.
         input.end((pass.files ?? []).map((file) => `./${file}\0`).join(''), 'latin1');
         fromSource.pipe(extra);
-        extra.pipe(new Writable({ write: (chunk, _, done) => void channel.send(chunk).then(() => done()) }));
+        extra.pipe(new Writable({ write: callbackify((chunk: Buffer, _: string) => channel.send(chunk)) }));
         differing = await firstCopiedFile(output);
       },
     })

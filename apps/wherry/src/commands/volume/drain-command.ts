@@ -6,7 +6,7 @@ import { Progress } from '../../host/progress.ts';
 import { claimArguments, readClusterObjects } from '../../life-cycle/volume-moves/cluster-objects.ts';
 import { checkPlan, moveVolumes } from '../../life-cycle/volume-moves/move-volumes.ts';
 import { chooseTarget, volumesToDrain } from '../../life-cycle/volume-moves/plan-drain.ts';
-import { resultLines } from './move-commands.ts';
+import { resultLines } from './move.ts';
 
 /** kubectl's command `drain` with the additional flag --move-volumes. */
 export const drainCommand = defineCommand({

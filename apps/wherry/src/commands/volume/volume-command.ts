@@ -1,7 +1,7 @@
 import type { CommandSpec } from '@wherry/command-line';
-import { volumeListCommand } from './list-command.ts';
-import { volumeMoveCommand, volumeRestoreCommand } from './move-commands.ts';
-import { volumePruneCommand } from './prune-command.ts';
+import { volumeListCommand } from './list.ts';
+import { volumeMoveCommand, volumeRestoreCommand } from './move.ts';
+import { volumePruneCommand } from './prune.ts';
 
 export const volumeCommand: CommandSpec = {
   name: 'volume',

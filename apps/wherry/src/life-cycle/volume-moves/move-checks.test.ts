@@ -1,5 +1,6 @@
 import { localPathAffinity } from '@wherry/api';
 import { expect, test } from 'vitest';
+import type { ClusterObjects } from './cluster-objects.ts';
 import { moveProblem } from './move-checks.ts';
 import { volumesToDrain } from './plan-drain.ts';
 
@@ -9,8 +10,10 @@ const near = (app: string) => ({
   requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: hostname, labelSelector: { matchLabels: { app } } }],
 });
 
+type Scene = { -readonly [Kind in keyof ClusterObjects]: ClusterObjects[Kind][number][] };
+
 /** The pod db and its claim are on the node a, and the pod web is on b. */
-function scene(): any {
+function scene(): Scene {
   const status = () => ({ conditions: [{ type: 'Ready', status: 'True' }], allocatable: { pods: '9', cpu: '1' } });
   const nodes = ['a', 'b'].map((name) => ({
     kind: 'Node',
@@ -47,25 +50,28 @@ function scene(): any {
     workloads: [{ metadata: { uid: 'set' }, spec: { template: { spec: {} } } }],
     namespaces: [],
     classes: [],
-  };
+  } as unknown as Scene;
 }
 
-const problemOf = (cluster: any, isRestore = false) =>
+const problemOf = (cluster: ClusterObjects, isRestore = false) =>
   moveProblem(cluster, { volumes: cluster.volumes, to: 'b', isRestore, force: false });
 
-test.for<[string, (cluster: any) => unknown]>([
+test.for<[string, (cluster: Scene) => unknown]>([
   ['the node b does not exist', ({ nodes }) => nodes.pop()],
-  ['the node b is not ready', ({ nodes }) => nodes[1].status.conditions.pop()],
+  ['the node b is not ready', ({ nodes }) => nodes[1]!.status.conditions!.pop()],
   ['If it is lost for good, run: wherry volume restore data -n default', ({ nodes }) => nodes.shift()],
-  ['the node is cordoned', ({ nodes }) => (nodes[1].spec.unschedulable = true)],
-  ['its nodeSelector requires', ({ pods }) => (pods[0].spec.nodeSelector = { [hostname]: 'a' })],
-  ['it requests 2 cpu', ({ pods }) => (pods[0].spec.containers[0].resources = { requests: { cpu: '2' } })],
-  ['anti-affinity keeps it away', ({ pods }) => (pods[0].spec.affinity = { podAntiAffinity: near('web') })],
-  ['away from the pod web', ({ pods }) => (pods[1].spec.affinity = { podAntiAffinity: near('db') })],
-  ['its affinity requires a pod', ({ pods }) => (pods[0].spec.affinity = { podAffinity: near('cache') })],
-  ['its template has the nodeName a', ({ workloads }) => (workloads[0].spec.template.spec.nodeName = 'a')],
-  ['no controller would create the pod db again', ({ pods }) => pods[0].metadata.ownerReferences.pop()],
-  ['belongs to a pod', ({ claims }) => (claims[0].metadata.ownerReferences = [{ kind: 'Pod' }])],
+  ['the node is cordoned', ({ nodes }) => (nodes[1]!.spec.unschedulable = true)],
+  ['its nodeSelector requires', ({ pods }) => (pods[0]!.spec.nodeSelector = { [hostname]: 'a' })],
+  ['it requests 2 cpu', ({ pods }) => (pods[0]!.spec.containers[0]!.resources = { requests: { cpu: '2' } })],
+  ['anti-affinity keeps it away', ({ pods }) => (pods[0]!.spec.affinity = { podAntiAffinity: near('web') })],
+  ['away from the pod web', ({ pods }) => (pods[1]!.spec.affinity = { podAntiAffinity: near('db') })],
+  ['its affinity requires a pod', ({ pods }) => (pods[0]!.spec.affinity = { podAffinity: near('cache') })],
+  ['its template has the nodeName a', ({ workloads }) => (workloads[0]!.spec.template!.spec!.nodeName = 'a')],
+  ['no controller would create the pod db again', ({ pods }) => pods[0]!.metadata.ownerReferences!.pop()],
+  [
+    'belongs to a pod',
+    ({ claims }) => (claims[0]!.metadata.ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name: 'db', uid: 'db' }]),
+  ],
 ])('a move is refused with "%s"', ([message, change]) => {
   const cluster = scene();
   change(cluster);
@@ -74,7 +80,7 @@ test.for<[string, (cluster: any) => unknown]>([
 
 test('affinities that the target meets do not prevent a move', () => {
   const cluster = scene();
-  cluster.pods[0].spec.affinity = { podAffinity: near('web'), podAntiAffinity: near('db') };
+  cluster.pods[0]!.spec.affinity = { podAffinity: near('web'), podAntiAffinity: near('db') };
   expect(problemOf(cluster)).toBeUndefined();
 });
 
@@ -82,9 +88,9 @@ test('a restore needs a node that is out of service or deleted', () => {
   const cluster = scene();
   const [lost] = cluster.nodes;
   expect(problemOf(cluster, true)).toContain('is ready');
-  lost.status.conditions.pop();
+  lost!.status.conditions!.pop();
   expect(problemOf(cluster, true)).toContain('may still be running');
-  lost.spec.taints = [{ key: 'node.kubernetes.io/out-of-service' }];
+  lost!.spec.taints = [{ key: 'node.kubernetes.io/out-of-service', effect: 'NoExecute' }];
   expect(problemOf(cluster, true)).toBeUndefined();
   cluster.nodes.shift();
   expect(problemOf(cluster, true)).toBeUndefined();

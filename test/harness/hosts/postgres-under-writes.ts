@@ -1,9 +1,9 @@
 import { realpathSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster } from '../../harness/hosts/cluster.ts';
-import { programPath } from '../../harness/programs.ts';
-import { eventually } from '../../harness/wait.ts';
-import { loadPostgresImage, postgresManifest } from '../backups/postgres.ts';
+import type { Cluster } from './cluster.ts';
+import { programPath } from '../programs.ts';
+import { eventually } from '../wait.ts';
+import { loadPostgresImage, postgresManifest } from './postgres.ts';
 
 const start = `test -d $PGDATA || { initdb --no-sync --data-checksums; echo 'host all all all trust' >> $PGDATA/pg_hba.conf; }
 exec postgres -k '' -h '*' -c max_wal_size=128MB -c autovacuum=off`;

@@ -5,7 +5,7 @@ import { bool, CliError, defineCommand } from '@wherry/command-line';
 import { readClusterObjects, type ClusterObjects } from '../../life-cycle/volume-moves/cluster-objects.ts';
 import { runKubeletTask } from '../../life-cycle/volume-moves/kubelet-task.ts';
 import { printableLine } from '../output.ts';
-import { claimKeysOf } from './move-commands.ts';
+import { claimKeysOf } from './move.ts';
 
 export const volumePruneCommand = defineCommand({
   name: 'prune',

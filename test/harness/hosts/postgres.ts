@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs';
-import type { Host } from '../../harness/hosts/host.ts';
-import { programPath } from '../../harness/programs.ts';
+import type { Host } from './host.ts';
+import { programPath } from '../programs.ts';
 
 const image = 'wherry-test/postgres:1';
 const nobody = 65_534;

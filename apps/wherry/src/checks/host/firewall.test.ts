@@ -118,8 +118,11 @@ test('the only host of a cluster needs no open port', () => {
   expect(remedy).toBe('ufw allow from 10.244.0.0/16');
 });
 
-function portsFor(backend: string): string[] {
-  const { problem = '' } = evaluateFirewall({ program: 'ufw', allowed: [], backend, ...ranges }, 'control-plane');
+function portsFor(backend: string, exportsNfs = false): string[] {
+  const { problem = '' } = evaluateFirewall(
+    { program: 'ufw', allowed: [], backend, exportsNfs, ...ranges },
+    'control-plane',
+  );
   return problem.match(/\d+\/(tcp|udp)/g) ?? [];
 }
 
@@ -129,7 +132,7 @@ test('the check knows the same ports as the manual', () => {
     .match(/^\| \d[^|]*\/(tcp|udp) /gm)
     ?.join()
     .match(/\d+/g);
-  const checked = [...portsFor('vxlan'), ...portsFor('wireguard')].map((port) => port.split('/')[0]);
+  const checked = [...portsFor('vxlan'), ...portsFor('wireguard', true)].map((port) => port.split('/')[0]);
   expect(new Set(checked)).toEqual(new Set(documented));
 });
 

@@ -58,7 +58,7 @@ const problemOf = (cluster: ClusterObjects, isRestore = false) =>
 
 test.for<[string, (cluster: Scene) => unknown]>([
   ['the node b does not exist', ({ nodes }) => nodes.pop()],
-  ['the node b is not ready', ({ nodes }) => nodes[1]!.status.conditions!.pop()],
+  ['the node b is not ready', ({ nodes }) => nodes[1]!.status!.conditions!.pop()],
   ['If it is lost for good, run: wherry volume restore data -n default', ({ nodes }) => nodes.shift()],
   ['the node is cordoned', ({ nodes }) => (nodes[1]!.spec.unschedulable = true)],
   ['its nodeSelector requires', ({ pods }) => (pods[0]!.spec.nodeSelector = { [hostname]: 'a' })],
@@ -88,7 +88,7 @@ test('a restore needs a node that is out of service or deleted', () => {
   const cluster = scene();
   const [lost] = cluster.nodes;
   expect(problemOf(cluster, true)).toContain('is ready');
-  lost!.status.conditions!.pop();
+  lost!.status!.conditions!.pop();
   expect(problemOf(cluster, true)).toContain('may still be running');
   lost!.spec.taints = [{ key: 'node.kubernetes.io/out-of-service', effect: 'NoExecute' }];
   expect(problemOf(cluster, true)).toBeUndefined();

@@ -7,7 +7,7 @@ const localPath = testsIn('apps/controller-manager/src/local-path/claims.test.ts
 const scheduler = testsIn('apps/scheduler/src/binding/volume-binding.integration.test.ts');
 const kubelet = testsIn('apps/kubelet/src/volumes/objects/claim-resolver.integration.test.ts');
 
-const nfs = testsIn('apps/kubelet/src/volumes/nfs.test.ts')('mount gets the options of the volume');
+const nfs = testsIn('apps/kubelet/src/volumes/nfs/mount.test.ts')('mount gets the options of the volume');
 const hostPath = testsIn('apps/kubelet/src/volumes/host-path-types.test.ts')('accepts only files of its type');
 const onDevice = testsIn('test/node/kubelet/local-devices.test.ts')(
   'a device gets its fsType and mount options, and grows while it is in use',

@@ -38,6 +38,7 @@ describe.runIf(process.getuid?.() === 0)('a shared volume', () => {
   });
   afterEach(async () => {
     vi.unstubAllEnvs();
+    vi.useRealTimers();
     await detachBelow(dir);
     await rm(dir, { recursive: true });
   });
@@ -52,6 +53,18 @@ describe.runIf(process.getuid?.() === 0)('a shared volume', () => {
   test('gets no new folder after it was used', async () => {
     await expect(setUp('true')).rejects.toThrow('the volume was in use');
     expect(await readdir(`${dir}/export`)).toEqual([]);
+  });
+
+  test('is tried once a minute after it has failed for long', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    await expect(setUp('true')).rejects.toThrow('the volume was in use');
+    vi.advanceTimersByTime(600_000);
+    await expect(setUp('true')).rejects.toThrow('the volume was in use');
+    await mkdir(folder);
+    await expect(setUp('true')).rejects.toThrow('the volume was in use');
+    vi.advanceTimersByTime(60_000);
+    await setUp('true');
+    expect(await mountsBelow(dir)).toHaveLength(1);
   });
 
   test('keeps the files of a subPath when the next kubelet removes the pod', async () => {

@@ -8,12 +8,21 @@ import { detachBelow, mountNfs, mountPointsIn, removeMountPoint, type NfsSource 
 import { askServer, outputOf } from './run-on-nfs.ts';
 import { createSharedFolder } from './shared-folder.ts';
 
+interface MountFailure {
+  readonly error: unknown;
+  readonly sinceMs: number;
+  readonly retryAtMs: number;
+}
+
+const maxRetryDelayMs = 60_000;
+
 /** Provides the volumes of type nfs, which include shared volumes. Only child processes access their files. */
 export class NfsPlugin implements VolumePlugin<NfsSource> {
   readonly name = 'nfs';
   readonly #rootDir: string;
   /** The running mounts by directory. A pod tries all its volumes again as soon as one of them has failed. */
   readonly #mounting = new Map<string, Promise<void>>();
+  readonly #failures = new Map<string, MountFailure>();
 
   constructor(rootDir: string) {
     this.#rootDir = rootDir;
@@ -29,7 +38,7 @@ export class NfsPlugin implements VolumePlugin<NfsSource> {
 
   async setUp(source: NfsSource, { dir, claimed }: VolumeRequest): Promise<string> {
     const mounting =
-      this.#mounting.get(dir) ?? mountVolume(source, dir, claimed).finally(() => this.#mounting.delete(dir));
+      this.#mounting.get(dir) ?? this.#mount(source, dir, claimed).finally(() => this.#mounting.delete(dir));
     this.#mounting.set(dir, mounting);
     await mounting;
     return dir;
@@ -59,6 +68,22 @@ export class NfsPlugin implements VolumePlugin<NfsSource> {
     const running = [...this.#mounting].filter(([dir]) => dir.startsWith(`${folder}/`));
     await Promise.allSettled(running.map(([, mounting]) => mounting));
     for (const dir of await mountPointsIn(folder)) await removeMountPoint(dir);
+    for (const dir of this.#failures.keys()) if (dir.startsWith(`${folder}/`)) this.#failures.delete(dir);
+  }
+
+  /** A waiting pod asks every two seconds, and an attempt runs several programs. So the delay grows while they fail. */
+  async #mount(source: NfsSource, dir: string, claimed: PersistentVolume | undefined): Promise<void> {
+    const last = this.#failures.get(dir);
+    if (last !== undefined && performance.now() < last.retryAtMs) throw last.error;
+    try {
+      await mountVolume(source, dir, claimed);
+      this.#failures.delete(dir);
+    } catch (error) {
+      const nowMs = performance.now();
+      const sinceMs = last?.sinceMs ?? nowMs;
+      this.#failures.set(dir, { error, sinceMs, retryAtMs: nowMs + Math.min(nowMs - sinceMs, maxRetryDelayMs) });
+      throw error;
+    }
   }
 }
 

@@ -67,10 +67,9 @@ export async function probeExport(wanted: SharedExport, host: Pick<Host, 'nodeIp
     return owner.trim() === '0' ? finding(check, true, { found: source }) : squashed;
   } catch (error) {
     if (!(error instanceof ProgramError)) throw error;
+    if (/^mkdir: .*(Permission denied|Operation not permitted)/m.test(error.detail)) return squashed;
     const allow = `export it to ${host.nodeIp}, with the options rw and no_root_squash`;
     switch (error.reason === 'killed' ? 'unreachable' : nfsFailureOf(error.detail)) {
-      case 'root-squash':
-        return squashed;
       case 'refused':
         return failed('is refused to this node', allow);
       case 'no-folder':

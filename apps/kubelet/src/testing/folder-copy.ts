@@ -37,7 +37,7 @@ export class FolderCopy {
     }
   }
 
-  async connect(request: string, signal = new AbortController().signal): Promise<Socket> {
+  async connect(request: string, signal: AbortSignal = new AbortController().signal): Promise<Socket> {
     const [client, stream] = await this.socketPair();
     const folders = { path: join(this.dir, 'source'), workDir: join(this.dir, 'work') };
     const sender = sendFolder({ ...folders, request, stream, signal })

@@ -29,7 +29,9 @@ async function startNode() {
   const options = { parts, manager: { workers }, csi: scene.csi, setShuttingDown: vi.fn() };
   const shutDown = (gracePeriodMs: number) =>
     podShutdown({ ...options, gracePeriodMs } as unknown as PodShutdownOptions).stop(new AbortController().signal);
-  return { scene, server, driver, stopDriver, log, shutDown };
+  // The kubelet repeats an unmount until it succeeds, which would go on during later tests.
+  const unmounted = () => scene.volumes.release(app.metadata.uid!);
+  return { scene, unmounted, server, driver, stopDriver, log, shutDown };
 }
 
 function workerOf(pod: Pod, stop: () => unknown) {
@@ -60,20 +62,24 @@ test('a volume that a critical pod also uses does not delay the shutdown', async
 });
 
 test('a driver that has ended does not delay the shutdown', async () => {
-  const { server, stopDriver, shutDown } = await startNode();
+  const { scene, unmounted, server, stopDriver, shutDown } = await startNode();
   server[Symbol.dispose]();
 
   await shutDown(hourMs);
 
   expect(stopDriver).toHaveBeenCalled();
+  await scene.startDriver();
+  await unmounted();
 });
 
 test('a driver that cannot unmount delays the shutdown only for the grace period', async () => {
-  const { scene, stopDriver, log, shutDown } = await startNode();
+  const { scene, unmounted, stopDriver, log, shutDown } = await startNode();
   scene.faults['NodeUnpublishVolume'] = refuse;
 
   await shutDown(3);
 
   expect(stopDriver).toHaveBeenCalled();
   expect(log.warn).toHaveBeenCalledWith({}, 'CSI volumes not unmounted in time for the shutdown');
+  delete scene.faults['NodeUnpublishVolume'];
+  await unmounted();
 });

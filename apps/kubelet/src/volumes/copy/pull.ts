@@ -29,6 +29,7 @@ interface Pass {
 }
 
 const spaceCheckMs = 50;
+const spaceCheckBytes = 512 * 1024;
 const slowDiskBytesPerSecond = 5_000_000;
 const maxStallSeconds = 7 * 24 * 3600;
 /** These attributes belong to a host or its file system. ACLs are copied separately. */
@@ -55,8 +56,13 @@ export async function pull(target: Target, pass: Pass): Promise<string | undefin
 
   async function listen(failed: AbortSignal): Promise<void> {
     failed.addEventListener('abort', channel.close);
+    let uncheckedBytes = 0;
     for await (const chunk of channel.receive()) {
-      guardSpace();
+      uncheckedBytes += chunk.length;
+      if (uncheckedBytes >= spaceCheckBytes) {
+        uncheckedBytes = 0;
+        guardSpace();
+      }
       pass.onData?.(chunk.length);
       await writeIfOpen(fromSource, chunk);
     }

@@ -1,5 +1,6 @@
 import {
   lastBackupTimeOf,
+  sharedVolumes,
   volumeMoveOf,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -82,7 +83,7 @@ function describeVolume(volume: PersistentVolume, folder: NodeFolder | undefined
 
 function nodeOf(volume: PersistentVolume, folder: NodeFolder | undefined): string | undefined {
   // The nodes that mount an export do not have its data.
-  if (volume.spec.nfs !== undefined) return undefined;
+  if (volume.spec.nfs !== undefined) return volume.metadata.annotations?.[sharedVolumes.nodeAnnotation];
   const hosts = (volume.spec.nodeAffinity?.required?.nodeSelectorTerms ?? [])
     .flatMap(({ matchExpressions = [] }) => matchExpressions)
     .filter(({ key, operator }) => key === 'kubernetes.io/hostname' && operator === 'In')

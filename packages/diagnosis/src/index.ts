@@ -5,7 +5,7 @@ export { mergeFindings } from './merge-findings.ts';
 export { describeNotExamined } from './not-examined.ts';
 export type { Answer, AnswerStep } from './questions/answer.ts';
 export { explainAccess } from './questions/access.ts';
-export { whyPodsDoNotFit, type Placement } from './questions/placement.ts';
+export { whyPodsDoNotFit, type Placement } from './checks/pod-placement.ts';
 export type { AccessQuestion } from './repairs/grant-access.ts';
 export { explainConnection, parseServiceAddress, type ConnectionQuestion } from './questions/connection.ts';
 export { readSnapshot, type Get, type ReadOptions } from './read-snapshot.ts';

@@ -2,7 +2,7 @@ import type { Node, Pod } from '@wherry/api';
 import { isNodeReady } from '@wherry/api/pod-logic';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
-import { whyPodsDoNotFit } from '../questions/placement.ts';
+import { whyPodsDoNotFit } from './pod-placement.ts';
 import { note } from '../repairs/commands.ts';
 import { localClaimsOf, volumeCommand } from '../repairs/local-volumes.ts';
 import { listNames, sentence, titleOf } from '../wording.ts';

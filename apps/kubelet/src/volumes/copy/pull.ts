@@ -77,7 +77,7 @@ export async function pull(target: Target, pass: Pass): Promise<string | undefin
         // Without "./", rsync takes a name that starts with # or ; for a comment.
         input.end((pass.files ?? []).map((file) => `./${file}\0`).join(''), 'latin1');
         fromSource.pipe(extra);
-        extra.pipe(new Writable({ write: callbackify((chunk: Buffer, _: string) => channel.send(chunk)) }));
+        extra.pipe(new Writable({ write: callbackify((chunk: Buffer, _encoding: string) => channel.send(chunk)) }));
         differing = await firstCopiedFile(output);
       },
     })

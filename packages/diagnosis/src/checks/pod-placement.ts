@@ -1,7 +1,7 @@
 import type { Namespace, Node, Pod } from '@wherry/api';
 import { matchesAffinityTerm, podAffinityTerms, type AffinityTerm } from '@wherry/api/affinity-terms';
 import { isPodTerminal } from '@wherry/api/pod-logic';
-import { excludeNodes } from '../checks/node-rules.ts';
+import { excludeNodes } from './node-rules.ts';
 import { ClusterView } from '../cluster-view.ts';
 
 /** All objects of these kinds, each with its `kind`. */

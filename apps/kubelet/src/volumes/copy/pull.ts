@@ -3,8 +3,8 @@ import { type Duplex, PassThrough, type Readable, Writable } from 'node:stream';
 import { callbackify } from 'node:util';
 import { Channel, writeIfOpen } from './channel.ts';
 import { checkFreeSpace } from './free-space.ts';
-import { readRecords, runGroup } from './process-group.ts';
-import { changesOfPod, withNode } from './rsync-errors.ts';
+import { readRecords, runGroup, type Tolerance } from './process-group.ts';
+import { changesOfHardLinks, changesOfPod, withNode } from './rsync-errors.ts';
 import type { Survey } from './survey.ts';
 import { together } from './together.ts';
 
@@ -39,7 +39,8 @@ const remoteShell = `/bin/sh -c 'exec 5<&0 2> /dev/null; cat <&5 >&3 & exec cat 
 
 /** Runs rsync once against the source. A verification returns the first file that differed and was copied again. */
 export async function pull(target: Target, pass: Pass): Promise<string | undefined> {
-  const args = [...flagsOf(pass), 'source::volume/', `${await realpath(target.path)}/`];
+  const links = handlingOfLinks(target, pass);
+  const args = [...flagsOf(pass), ...links.flags, 'source::volume/', `${await realpath(target.path)}/`];
   const stop = new AbortController();
   const signal = AbortSignal.any([target.signal, stop.signal]);
   const channel = new Channel(await target.connect(`v1.rsync.${target.isFinal ? 'final' : 'live'}`), 'source', signal);
@@ -72,7 +73,7 @@ export async function pull(target: Target, pass: Pass): Promise<string | undefin
   async function runClient(failed: AbortSignal): Promise<void> {
     await runGroup('rsync', args, {
       signal: failed,
-      tolerate: target.isFinal ? undefined : changesOfPod,
+      tolerate: target.isFinal ? undefined : links.changes,
       async use({ input, output, extra }) {
         // Without "./", rsync takes a name that starts with # or ; for a comment.
         input.end((pass.files ?? []).map((file) => `./${file}\0`).join(''), 'latin1');
@@ -115,15 +116,25 @@ function flagsOf({ source, task, files }: Pass): string[] {
     // Times are compared with their nanoseconds.
     '--modify-window=-1',
   ];
-  if (files === null) flags.push('--hard-links', '--delete');
+  if (files === null) flags.push('--delete');
   else flags.push('--files-from=-', '--from0');
-  if (task === 'prune') flags.push('--max-size=0', '--no-hard-links');
+  if (task === 'prune') flags.push('--max-size=0');
   if (task === 'verify') flags.push('--checksum', '--out-format=%i %n');
   // With this flag, rsync writes in small pieces, which is slower.
   if (source.holeBytes > 0) flags.push('--sparse');
   // rsync sends holes as zeros.
   if (source.holeBytes > source.diskBytes) flags.push('--compress', '--compress-level=1');
   return flags;
+}
+
+/** rsync handles hard links badly if a file cannot be opened. So it looks at them only when it has to create them. */
+function handlingOfLinks({ isFinal }: Target, { source, task }: Pass): { flags: string[]; changes: Tolerance } {
+  const hasHardLinks = source.inodes < source.entries;
+  // With an incremental list of files, the second name of such a file would wait for ever.
+  if (task === 'copy' && hasHardLinks)
+    return { flags: ['--hard-links', '--no-inc-recursive'], changes: changesOfHardLinks };
+  // A new file could be one of many links to the same data, and is left to the next copy.
+  return { flags: task === 'verify' && !isFinal ? ['--existing'] : [], changes: changesOfPod };
 }
 
 async function firstCopiedFile(output: Readable): Promise<string | undefined> {

@@ -133,6 +133,16 @@ for line in sys.stdin: page[0] += 1; os.write(1, b'.')`;
     await expectExactCopy();
   });
 
+  test.each([0, 1])('tolerates hard links that vanish during the call, after %d earlier calls', async (calls) => {
+    sh('echo old > link1; for n in 2 3 4; do ln link1 link$n; done');
+    if (calls > 0) await copy.receive({ isFinal: false });
+    sh('echo changed > link1; head -c 32M /dev/zero > first');
+    const remove = vi.fn().mockImplementationOnce(() => sh('rm link*'));
+    await copy.receive({ isFinal: false, onProgress: ({ bytes }) => bytes > 8 * mebibyte && remove() });
+    expect(remove).toHaveBeenCalled();
+    await expectExactCopy();
+  });
+
   test('tolerates a pod that keeps replacing its files', async () => {
     const script = `while [ ! -e ../stop ]; do
       mkdir -p a/b; for n in {1..30}; do echo $RANDOM > a/b/$n; done; ln a/b/1 a/hard; head -c 1M /dev/zero > large

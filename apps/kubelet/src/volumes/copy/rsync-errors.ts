@@ -12,6 +12,12 @@ export const changesOfPod: Tolerance = {
   },
 };
 
+/**
+ * If a file vanishes, the target's rsync may ask for its other hard links too late. Both sides then report a protocol
+ * error at the end of the run. A verification must not tolerate that, because it vouches for every file.
+ */
+export const changesOfHardLinks: Tolerance = { ...changesOfPod, codes: [...changesOfPod.codes, 2, 12] };
+
 /** Reports whether a message has only an exit code. The rsync on the other node then knows the cause. */
 export function lacksCause(message: string): boolean {
   return /^rsync (error: |ended with exit code)/.test(message);

@@ -6,7 +6,7 @@ import { ignoreMissing } from '../../files.ts';
 import { createMark, timeOfMark } from './change-mark.ts';
 import { Channel, writeIfOpen } from './channel.ts';
 import { flushFileSystem, runGroup } from './process-group.ts';
-import { changesOfPod, lacksCause } from './rsync-errors.ts';
+import { changesOfHardLinks, lacksCause } from './rsync-errors.ts';
 import type { Entry } from './scan-folder.ts';
 import { type SourceSurvey, surveyFolder } from './survey.ts';
 import { together } from './together.ts';
@@ -118,7 +118,7 @@ async function runDaemon(
   await runGroup('rsync', ['--server', '--daemon', `--config=${file}`, '.'], {
     signal: options.signal,
     env: { VOLUME: await realpath(options.path) },
-    tolerate: isFinal ? undefined : changesOfPod,
+    tolerate: isFinal ? undefined : changesOfHardLinks,
     async use({ input, output }) {
       fromTarget.pipe(input);
       for await (const chunk of output) await channel.send(chunk);

@@ -148,6 +148,14 @@ export const hostsSuites: readonly Suite[] = [
     programs: ['getfattr:attr'],
   },
   {
+    name: 'volume-move-many-files',
+    level: 'all',
+    minutes: 10,
+    files: 'test/hosts/moves/many-files.test.ts',
+    covers: volumeMoves,
+    programs: ['getfattr:attr'],
+  },
+  {
     name: 'ssh',
     level: 'all',
     minutes: 7,

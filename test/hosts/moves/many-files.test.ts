@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import type { Host } from '../../harness/hosts/host.ts';
+import { startHosts } from '../../harness/hosts/hosts.ts';
+import { makeClusterWithOwnDisks } from '../../harness/hosts/own-disks.ts';
+import { Writer } from './writer.ts';
+
+const patience = { timeoutMs: 1_200_000 };
+const fill = 'for n in $(seq 1000); do mkdir -p many/$n; seq -f "$n %g" 1000 | split -l 1 -a 3 - many/$n/; done';
+const checksum = 'find many -type f | wc -l; tar --sort=name -c many | sha256sum';
+
+async function peakOfKubeletMiB(host: Host): Promise<number> {
+  const script = 'grep VmHWM /proc/$(systemctl show --value --property=MainPID wherry-kubelet)/status';
+  return Number(/\d+/.exec(await host.ok(['sh', '-ec', script]))) / 1024;
+}
+
+test('a million small files move without filling the memory of the kubelets, and can be pruned', async () => {
+  await using hosts = await startHosts(2);
+  await using cluster = await makeClusterWithOwnDisks(hosts);
+  const [source, target] = hosts.all as [Host, Host];
+  const mail = await new Writer(cluster, 'mail').start(source);
+  const sh = (host: Host, script: string) => host.ok(['sh', '-ec', `cd ${mail.path}; ${script}`], patience);
+  const peaksBefore = await Promise.all(hosts.all.map(peakOfKubeletMiB));
+  const expected = await sh(source, `${fill}; ${checksum}`);
+  expect(expected).toMatch(/^1000000\n/);
+
+  const { stdout, stderr } = await source.wherry(mail.moveTo(target), patience);
+  const peaks = await Promise.all(hosts.all.map(peakOfKubeletMiB));
+  console.log(stderr, { peaksBefore, peaks });
+  expect(stdout).toBe('persistentvolumeclaim/mail moved to host2\n');
+  await mail.expectMoved(source, target);
+  expect(await sh(target, checksum)).toBe(expected);
+  for (const [index, peak] of peaks.entries()) expect(peak - peaksBefore[index]!).toBeLessThan(100);
+
+  expect(await source.wherryOk(['volume', 'list'])).toMatch(/mail +Bound +host2.*\nmail +Old +host1/);
+  await source.wherryOk(['volume', 'prune', 'mail'], patience);
+  expect(await mail.folders(source)).toEqual([]);
+});

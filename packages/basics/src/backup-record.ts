@@ -12,6 +12,8 @@ export interface BackupRecord {
   failure?: { atMs: number; message: string; isPartial?: boolean } | undefined;
   /** The first warnings of the latest backup. */
   warnings?: string[];
+  /** The first failures of its post hooks. */
+  postFailures?: string[];
   /** Whether a version that records its backup directory has written this record. */
   knowsDirectory?: boolean;
 }

@@ -183,6 +183,21 @@ test('hooks run while the apiserver is stopped, and the backup is reported later
   await eventually(async () => expect((await lastBackup(worker))?.file).toBe(`${hosts.folder}/offline`));
 });
 
+test('the post hook runs before its pod is stopped, and the volume is left out', async () => {
+  await setHooks(plane, 'true');
+  // This tar reads the volume when the test creates the file `go`.
+  const tar = `#!/bin/sh\necho reading >> $V/log; until test -e $V/go; do sleep 0.1; done; exec /usr/bin/tar "$@"`;
+  await on(plane, 'mkdir $F/bin; sed "s|\\$V|$V|g" > $F/bin/tar; chmod +x $F/bin/tar', tar);
+  const backup = on(plane, `PATH=$F/bin:$PATH wherry backup --claim=default/${plane.name} $F/stopped 2>&1`);
+  const ended = expect(backup).rejects.toThrow('started or ended during the backup');
+  await expectLog(plane, 'pre\nreading\n');
+  await on(plane, `kubectl delete pod ${plane.name} --grace-period=600 --wait=false`);
+  await expectLog(plane, 'pre\nreading\npost\n');
+  await on(plane, 'touch $V/go');
+  await ended;
+  expect(await on(plane, 'grep -c post $V/log')).toBe('1\n');
+});
+
 test('without the kubelet, volumes with hooks are saved only with --skip-hooks', async () => {
   await on(worker, 'wherry stop kubelet');
   await expect(on(worker, 'wherry backup --volumes $F/most')).rejects.toThrow('the kubelet is not available');

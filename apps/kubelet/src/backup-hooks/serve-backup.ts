@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { type BackupHookReply, claimKeysOfPod, type Pod } from '@wherry/api';
 import { runningContainers } from '../pod/state/pod-properties.ts';
+import { openBackups } from '../worker/open-backups.ts';
 import { PodHooks } from './pod-hooks.ts';
 import type { HookParts } from './run-hook.ts';
 
@@ -23,14 +24,22 @@ export async function serveBackup(parts: HookParts, hookedPods: () => Pod[], soc
   const users = () => hookedPods().filter((pod) => claimKeysOfPod(pod).some((claim) => claims.has(claim)));
   const containers = containerIdsOf(parts, users());
   const hooks = users().map((pod) => new PodHooks(parts, pod));
+  const prepared = Promise.all(hooks.map((one) => one.runPre()));
+  let ended: Promise<(string | undefined)[]> | undefined;
+  const runPostOnce = () => {
+    ended ??= prepared.then(() => Promise.all(hooks.map((one) => one.runPost())));
+    return ended;
+  };
+  const backup = { podUids: users().map(({ metadata }) => metadata.uid), interrupt: runPostOnce };
+  openBackups.add(backup);
   try {
-    const failures = await Promise.all(hooks.map((one) => one.runPre()));
-    send({ unprepared: failures.find(Boolean) });
+    send({ unprepared: (await prepared).find(Boolean) });
     await lines.next();
   } finally {
-    const hasChanged = containerIdsOf(parts, users()) !== containers;
+    const wasInterrupted = ended !== undefined;
+    const hasChanged = wasInterrupted || containerIdsOf(parts, users()) !== containers;
     const unprepared = hasChanged ? 'a container of its pod started or ended during the backup' : undefined;
-    const failures = await Promise.all(hooks.map((one) => one.runPost()));
+    const failures = await runPostOnce().finally(() => openBackups.delete(backup));
     send({ unprepared, postFailure: failures.find(Boolean) });
   }
 }

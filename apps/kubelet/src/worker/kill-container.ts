@@ -5,6 +5,7 @@ import type { PodAction } from '../pod/plan/action.ts';
 import { allContainers, isHostNetwork, readySandbox } from '../pod/state/pod-properties.ts';
 import { timerDelayMs } from '../timers.ts';
 import { runPreStop } from './hooks.ts';
+import { interruptBackups } from './open-backups.ts';
 import type { PodHandle } from './pod-handle.ts';
 
 type Kill = Extract<PodAction, { type: 'killContainer' }>;
@@ -37,7 +38,9 @@ async function stop(worker: PodHandle, pod: Pod, action: Kill, isRepeated: boole
   if (!isRepeated && container !== undefined && action.graceSeconds > 0) {
     const sandbox = readySandbox(parts.containerCache.pod(worker.uid));
     const [ip = ''] = isHostNetwork(pod) ? parts.hostIPs : (sandbox?.ips ?? []);
-    await runPreStop(worker, pod, container, action.id, ip, timerDelayMs(action.graceSeconds * 1000));
+    const graceMs = timerDelayMs(action.graceSeconds * 1000);
+    await interruptBackups(worker.uid, graceMs / 2);
+    await runPreStop(worker, pod, container, action.id, ip, Math.max(graceMs - (parts.now() - began), graceMs / 2));
   }
   // As in upstream, a container gets at least two seconds after its preStop hook, even if the hook has used up the
   // grace period.

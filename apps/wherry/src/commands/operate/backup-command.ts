@@ -86,7 +86,7 @@ wherry backup --volumes --claim=default/data-db-0 ~/db.backup`,
     };
     const hooks = new VolumeHooks(paths, { isSkipped: flags['skip-hooks'], signal: io.signal });
     const { omitted } = await withPlainErrors(() => omittingFailedVolumes(paths, { volumes, hasStore, hooks }, save));
-    const failures = describeFailures(omitted, hooks);
+    const failures = describeFailures(omitted, hooks.postFailures);
     if (failures !== '') throw new CliError(failures);
   },
 });

@@ -28,7 +28,7 @@ export async function omittingFailedVolumes<T>(
     omitted.push(...volumes.flatMap((volume) => findMissing(paths, volume) ?? wanted.hooks.findOmission(volume) ?? []));
     volumes = volumes.filter((volume) => existsSync(volume.path) && wanted.hooks.findOmission(volume) === undefined);
     if (!wanted.hasStore && volumes.length === 0 && omitted.length > 0)
-      throw new CliError(describeFailures(omitted, wanted.hooks));
+      throw new CliError(describeFailures(omitted, wanted.hooks.postFailures));
     const readBytes = new Map<string, number>();
     try {
       await using hooks = wanted.hooks.attempt(volumes);
@@ -48,10 +48,10 @@ export async function omittingFailedVolumes<T>(
 }
 
 /** Names the omitted volumes and the failed post hooks. The text is empty if there are none. */
-export function describeFailures(omitted: readonly OmittedVolume[], hooks: VolumeHooks): string {
+export function describeFailures(omitted: readonly OmittedVolume[], postFailures: readonly string[]): string {
   const texts = omitted.slice(0, maxNamedVolumes).map((volume) => `${describeVolume(volume)} ${volume.problem}`);
   if (omitted.length > texts.length) texts.push(`and ${omitted.length - texts.length} more`);
-  return [...texts, ...hooks.postFailures.slice(0, maxNamedVolumes)].join('; ');
+  return [...texts, ...postFailures.slice(0, maxNamedVolumes)].join('; ');
 }
 
 /** A volume whose record is gone too was deleted with its claim during the backup. */

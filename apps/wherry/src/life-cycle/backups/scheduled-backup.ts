@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { VolumeRecord } from '@wherry/api';
-import { checkOnlyRootCanWrite, type ProgramError, runProgram } from '@wherry/basics';
+import { checkOnlyRootCanWrite, type ProgramError, readBackupRecord, runProgram } from '@wherry/basics';
 import { addBackup, identifyCluster, snapshotStatus } from '@wherry/store/backup';
 import { findReplacementProblems } from '../../checks/check-restart.ts';
 import { missingDataProblem } from '../../checks/cluster/check-backups.ts';
@@ -44,10 +44,13 @@ export async function runScheduledBackup(
   try {
     const hooks = new VolumeHooks(paths);
     const path = existing ?? (await save(paths, host, schedule, hooks));
+    if (existing === undefined)
+      await writeBackupRecord(paths, { postFailures: hooks.postFailures.slice(0, maxRecordedWarnings) });
     // The command may move the file away.
     const manifest = makesArchives(schedule) ? await readManifest(path) : undefined;
     if (schedule.command !== undefined) await runCommand(schedule.command, path);
-    const failures = describeFailures(manifest?.omitted ?? [], hooks);
+    const outcome = existing === undefined ? hooks : readBackupRecord(paths.kubeletRoot);
+    const failures = describeFailures(manifest?.omitted ?? [], outcome?.postFailures ?? []);
     isPartial = failures !== '';
     if (isPartial) throw new Error(`everything else is saved, but ${failures}`);
     await writeBackupRecord(paths, { succeededAtMs: Date.now(), failure: undefined });

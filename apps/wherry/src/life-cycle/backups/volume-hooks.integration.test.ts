@@ -6,7 +6,9 @@ import { createInterface } from 'node:readline';
 import { type BackupHookReply, backupHooks } from '@wherry/api';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { verifyBackup } from '../../store/backups/archive.ts';
+import { scheduleOf } from '../../store/backups/schedule.ts';
 import { HostWithVolumes } from '../../testing/host-with-volumes.ts';
+import { runScheduledBackup } from './scheduled-backup.ts';
 
 let host: HostWithVolumes;
 let folder: string;
@@ -73,6 +75,27 @@ test('slow hooks use up the time of their own namespace only', async () => {
   });
   expect(await backUp()).toMatchObject({ code: 1, saved: ['shop/db'], err: expect.stringContaining('more than 15m') });
   expect(calls).not.toContain('pre slow/3');
+});
+
+test('hooks that run again after a failure in another namespace count only once', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  addHookedVolumes([['shop/1'], ['shop/2'], ['shop/3'], ['bad/db']]);
+  await serve((call) => {
+    if (call.startsWith('pre')) vi.advanceTimersByTime(4 * 60_000);
+    return call === 'pre bad/db' ? { unprepared: 'no dump' } : {};
+  });
+  expect(await backUp()).toMatchObject({ code: 1, saved: ['shop/1', 'shop/2', 'shop/3'] });
+});
+
+test('a failed post hook is still reported when only the command of the owner is repeated', async () => {
+  addHookedVolumes([['shop/db']]);
+  await serve((call) => (call.startsWith('post') ? { postFailure: 'still locked' } : {}));
+  const schedule = scheduleOf(host.paths, host.record)!;
+  const run = (command: string, file?: string) =>
+    runScheduledBackup(host.paths, host.record, { ...schedule, command }, file);
+  await expect(run('/usr/bin/false')).rejects.toThrow('false failed');
+  await expect(run('/usr/bin/true', host.sh(`ls ${host.directory}/*`).trim())).rejects.toThrow('still locked');
 });
 
 test('a failed post hook is reported, and its volume is saved', async () => {

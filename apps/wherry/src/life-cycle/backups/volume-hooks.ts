@@ -27,6 +27,8 @@ interface Group {
   readonly namespace: string;
   /** The number of attempts that have reached this group. */
   runs: number;
+  /** The time by which the latest run has delayed the backup. A repetition is often the fault of another volume. */
+  delayMs: number;
   postFailure?: string | undefined;
 }
 
@@ -36,7 +38,6 @@ export class VolumeHooks {
   readonly #signal: AbortSignal | undefined;
   readonly #groups = new Map<string, Group>();
   readonly #remoteVolumes: ReadonlySet<string>;
-  readonly #delaysMs = new Map<string, number>();
   #open: { group: Group; connection: HookConnection } | undefined;
 
   constructor(paths: ClusterPaths, { isSkipped = false, signal }: { isSkipped?: boolean; signal?: AbortSignal } = {}) {
@@ -50,7 +51,7 @@ export class VolumeHooks {
     for (const ofPod of record?.claims ?? []) {
       const joined = new Set(ofPod.flatMap((claim) => this.#groups.get(claim) ?? []));
       const claims = [...new Set([...ofPod, ...[...joined].flatMap((group) => group.claims)])];
-      const group = { claims, namespace: claims[0]?.split('/')[0] ?? '', runs: 0 };
+      const group = { claims, namespace: claims[0]?.split('/')[0] ?? '', runs: 0, delayMs: 0 };
       for (const claim of claims) this.#groups.set(claim, group);
     }
   }
@@ -95,7 +96,7 @@ export class VolumeHooks {
       this.#signal?.throwIfAborted();
       if (reason === undefined) return;
       // Otherwise, hooks that fail only after a success could have the volumes of others read many times.
-      if (group.runs > 1) this.#addDelay(group, startedAtMs);
+      if (group.runs > 1) group.delayMs += performance.now() - startedAtMs;
       throw new UnpreparedVolumesError(own, reason);
     };
     return {
@@ -123,7 +124,7 @@ export class VolumeHooks {
     if (greeting.unprepared !== undefined) return volumes.some(isInUse) ? greeting.unprepared : undefined;
     this.#open = { group, connection };
     const { unprepared } = await connection.runPreHooks(group.claims);
-    this.#addDelay(group, startedAtMs);
+    group.delayMs = performance.now() - startedAtMs;
     return unprepared;
   }
 
@@ -139,17 +140,14 @@ export class VolumeHooks {
     this.#open = undefined;
     const startedAtMs = performance.now();
     const { unprepared, postFailure } = await connection.runPostHooks();
-    this.#addDelay(group, startedAtMs);
+    group.delayMs += performance.now() - startedAtMs;
     group.postFailure = postFailure;
     return unprepared;
   }
 
-  #addDelay({ namespace }: Group, sinceMs: number): void {
-    this.#delaysMs.set(namespace, (this.#delaysMs.get(namespace) ?? 0) + performance.now() - sinceMs);
-  }
-
   #delayProblem(group: Group | undefined): string | undefined {
-    if (group === undefined || (this.#delaysMs.get(group.namespace) ?? 0) < namespaceLimitMs) return undefined;
+    const ofNamespace = [...new Set(this.#groups.values())].filter(({ namespace }) => namespace === group?.namespace);
+    if (ofNamespace.reduce((sum, { delayMs }) => sum + delayMs, 0) < namespaceLimitMs) return undefined;
     return `the hooks of its namespace have taken more than ${humanDuration(namespaceLimitMs)}`;
   }
 }

@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir, readFile, rm } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import { type Node, nodes } from '@wherry/api';
@@ -15,6 +14,7 @@ import { deepEqual } from '@wherry/apimachinery';
 import { pause, writeFileAtomically } from '@wherry/basics';
 import { NfsExport } from '@wherry/basics/nfs-export';
 import { Informer, type RestClient } from '@wherry/client';
+import { ignoreMissing } from '../files.ts';
 import type { Logger } from '../logger.ts';
 import type { NetworkSettings } from '../network/bridge/network-settings.ts';
 import { clientsOf, guardOf } from './export-plan.ts';
@@ -25,8 +25,9 @@ export interface KeeperOptions {
   readonly client: RestClient;
   readonly nodeName: string;
   readonly rootDir: string;
-  /** A file that exists while this host may have rules or an export. */
+  /** A file that exists while this host may have rules or an export. It names the last boot with rules. */
   readonly marker: string;
+  readonly bootId: string;
   readonly settings: Pick<NetworkSettings, 'rules' | 'clusterCidrs'>;
   readonly log: Logger;
   readonly signal: AbortSignal;
@@ -94,13 +95,15 @@ export class ExportKeeper {
     const annotations = own?.metadata.annotations ?? {};
     const isServer = wanted.node === nodeName;
     const mayCreate = isServer && annotations[creationAnnotation] === wanted.path;
-    // A failed check of the rules must not take the volumes from running pods, so `guarded` keeps its value.
-    let status: ExportStatus = { guarded: exportStatusOf(own).guarded, ...(isServer && { addresses: ownAddresses() }) };
+    // A failed check of the rules must not take the volumes from running pods, but no rule survives a reboot.
+    const hasRules = await this.#isMarkerCurrent();
+    const guarded = hasRules ? exportStatusOf(own).guarded : undefined;
+    let status: ExportStatus = { guarded, ...(isServer && { addresses: ownAddresses() }) };
     try {
       await this.#rules.write(guardOf(wanted, all, { nodeName, clusterCidrs: settings.clusterCidrs }));
       this.#firstAttempt.resolve();
       status = { ...status, guarded: wanted.server };
-      await this.#writeMarker();
+      if (!hasRules) await this.#writeMarker();
       if (!isServer) await new NfsExport(rootDir).remove();
       else if (own !== undefined) {
         if (!internalAddressesOf(own).includes(wanted.server))
@@ -148,11 +151,18 @@ export class ExportKeeper {
     return informer.store.list();
   }
 
+  get #markerText(): string {
+    return JSON.stringify({ version: 1, bootId: this.#options.bootId });
+  }
+
+  async #isMarkerCurrent(): Promise<boolean> {
+    return (await readFile(this.#options.marker, 'utf8').catch(ignoreMissing)) === this.#markerText;
+  }
+
   async #writeMarker(): Promise<void> {
     const { marker } = this.#options;
-    if (existsSync(marker)) return;
     await mkdir(dirname(marker), { recursive: true, mode: 0o700 });
-    await writeFileAtomically(marker, JSON.stringify({ version: 1 }));
+    await writeFileAtomically(marker, this.#markerText);
   }
 
   async #annotate(annotations: Record<string, string | null>): Promise<void> {

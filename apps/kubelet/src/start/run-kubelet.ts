@@ -94,6 +94,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
     for (const uid of containerCache.podUids()) parts.devices.recover(uid, containerCache.pod(uid).containers);
     return startStaticPods(context, { parts, manager, openNetwork: () => network.openRecorded() });
   });
+  const bootId = local.host.info.bootID;
   const relist = () => metrics.relist(() => containerCache.relist(), now);
   await Promise.all([
     network.run(signal),
@@ -102,7 +103,16 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
     started.then((followManifests) => followManifests()),
     started.then(() => followRuntime({ runtime, containerCache, availability, nodeName, log, changed }, signal)),
     runRelistLoop(relist, { periodMs: options.relistPeriod, health: context.health, log }, signal),
-    runInCluster(context, { ...nodePods, observer, agent, serviceInformer, network, started, renewCertificates }),
+    runInCluster(context, {
+      ...nodePods,
+      observer,
+      agent,
+      serviceInformer,
+      network,
+      started,
+      renewCertificates,
+      bootId,
+    }),
   ]);
 }
 
@@ -118,6 +128,7 @@ async function openNetwork(input: PodNetworkOptions): Promise<NetworkOpener> {
 interface ClusterParts extends NodePods {
   readonly observer: NodeObserver;
   readonly agent: NodeAgent;
+  readonly bootId: string;
   readonly serviceInformer: Informer<Service>;
   readonly network: NetworkOpener;
   /** Resolved when pod workers can start. */
@@ -163,7 +174,8 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
   const maintainNetwork = await cluster.network.open(ownNode, signal);
   await Promise.all([cluster.started, serviceInformer.waitForSync(signal)]);
   const settings = parseNetworkSettings(flags);
-  await followSharedExport(serviceInformer, { client, nodeName, rootDir: flags.rootDir, settings, log, signal });
+  const host = { nodeName, rootDir: flags.rootDir, bootId: cluster.bootId };
+  await followSharedExport(serviceInformer, { ...host, client, settings, log, signal });
   const podInformer = createPodInformer(client, nodeName, cluster);
   running.push(podInformer.run(signal));
   await podInformer.waitForSync(signal);

@@ -42,7 +42,9 @@ export function exportAnnotations({ server, path, node }: SharedExport): Record<
 }
 
 export function sharedExportOf({ metadata }: Pick<Service, 'metadata'>): SharedExport | undefined {
-  const [server, path, node] = ['server', 'path', 'node'].map((key) => metadata.annotations?.[prefix + key]);
+  const server = metadata.annotations?.[`${prefix}server`];
+  const path = metadata.annotations?.[`${prefix}path`];
+  const node = metadata.annotations?.[`${prefix}node`];
   return server && path ? { server, path, node } : undefined;
 }
 

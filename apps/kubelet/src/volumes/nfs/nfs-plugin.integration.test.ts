@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { localPath, sharedVolumes, volumeAnnotations, type PersistentVolume, type Pod } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
+import { eventually } from '@wherry/harness/wait';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { FieldContext } from '../../env/field-ref.ts';
 import type { Logger } from '../../logger.ts';
@@ -104,6 +105,18 @@ describe.runIf(process.getuid?.() === 0)('a shared volume', () => {
     expect(await readdir(`${dir}/export`)).toEqual(['other']);
     expect(await mountsBelow(dir)).toEqual([]);
   });
+
+  test('is kept if its removal is withdrawn while the server is away', async () => {
+    await mkdir(folder);
+    await replaceProgram('mount', `touch $0.waits; while [ -e $0.waits ]; do sleep 0.1; done\n${fakeMount}`);
+    const answer = await requestRemoval(name, async (cleaner) => {
+      await eventually(() => stat(`${dir}/mount.waits`));
+      cleaner.follow({ metadata: { name: 'n' }, spec: {} });
+      await rm(`${dir}/mount.waits`);
+    });
+    expect(await readdir(`${dir}/export`)).toEqual([name]);
+    expect(answer).toBe('failed: the request was withdrawn');
+  });
 });
 
 function replaceProgram(program: string, script: string): Promise<void> {
@@ -128,13 +141,18 @@ async function mountSubPath(subPath: string): Promise<string | undefined> {
 }
 
 /** Returns the kubelet's answer. */
-function requestRemoval(volume: string): Promise<string | undefined> {
+function requestRemoval(
+  volume: string,
+  meanwhile?: (cleaner: SharedFolderCleaner) => Promise<void>,
+): Promise<string | undefined> {
   const key = `${sharedVolumes.removalAnnotationPrefix}${volume}`;
   const annotations = { [key]: JSON.stringify({ server: 'nas', path: `${dir}/export/${volume}`, mountOptions: [] }) };
   return new Promise((resolve, reject) => {
     const patch = (_: string, { metadata }: Pod): void => resolve(metadata.annotations?.[key]);
     const client = { resource: () => ({ patch }) } as unknown as RestClient;
     const log = { info: vi.fn(), warn: reject } as unknown as Logger;
-    new SharedFolderCleaner(client, log, `${dir}/kubelet`).follow({ metadata: { name: 'n', annotations }, spec: {} });
+    const cleaner = new SharedFolderCleaner(client, log, `${dir}/kubelet`);
+    cleaner.follow({ metadata: { name: 'n', annotations }, spec: {} });
+    meanwhile?.(cleaner).catch(reject);
   });
 }

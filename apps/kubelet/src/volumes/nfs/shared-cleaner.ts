@@ -55,7 +55,7 @@ export class SharedFolderCleaner {
     // The request may have been withdrawn while it waited.
     const request = this.#requestAt(key);
     if (request === undefined) return;
-    const answer = await this.#remove(basename(key), request).then(
+    const answer = await this.#remove(key, request).then(
       () => '',
       (error: Error) => `${sharedVolumes.failurePrefix}${error.message.slice(0, maxMessageLength)}`,
     );
@@ -63,10 +63,11 @@ export class SharedFolderCleaner {
     await this.#client.resource(nodes).patch(name, patch, { type: 'merge' });
   }
 
-  async #remove(volume: string, request: string): Promise<void> {
+  async #remove(key: string, request: string): Promise<void> {
+    const volume = basename(key);
     const folder = JSON.parse(request) as SharedFolder;
     if (basename(folder.path) !== volume) throw new Error(`${folder.path} is not the folder of the volume ${volume}`);
-    await removeSharedFolder(folder, join(this.#folder, volume));
+    await removeSharedFolder(folder, join(this.#folder, volume), () => this.#requestAt(key) === request);
     this.#log.info({ server: folder.server, path: folder.path }, 'volume directory removed');
   }
 }

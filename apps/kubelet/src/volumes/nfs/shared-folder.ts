@@ -23,9 +23,10 @@ export function createSharedFolder(folder: SharedFolder, claim: string, mountPoi
   });
 }
 
-/** Removes the folder of a shared volume with all its files. */
-export function removeSharedFolder(folder: SharedFolder, mountPoint: string): Promise<void> {
+/** Removes the folder of a shared volume with all its files, if that is still wanted when the server has answered. */
+export function removeSharedFolder(folder: SharedFolder, mountPoint: string, isWanted: () => boolean): Promise<void> {
   return withExport(folder, mountPoint, async (path) => {
+    if (!isWanted()) throw new VolumeError('the request was withdrawn');
     for (const one of [path, `${path}.claim`]) {
       const result = await runOnNfs('rm', ['-rf', '--one-file-system', '--', one], { timeoutMs: removeTimeoutMs });
       outputOf(result, `cannot remove the NFS folder ${folder.server}:${folder.path}`);

@@ -48,9 +48,10 @@ async function cancelIfServerIsAway({ path, device }: MountEntry, log: Logger): 
   // --force fails only the pending requests, and an ending process sends new ones for each open file. So copies of the
   // mount are forced, until the pod has ended and its worker has unmounted the volume.
   const force = ['--mount', 'umount', '--force', ...detachFlags, '--', path];
+  let reason = '';
   const hasEnded = async (): Promise<boolean> => {
-    await runOnNfs('unshare', force, { timeoutMs: unmountTimeoutMs });
+    reason = (await runOnNfs('unshare', force, { timeoutMs: unmountTimeoutMs })).errors;
     return !(await isMounted(path));
   };
-  await poll(hasEnded, { timeoutMs: cancelTimeoutMs });
+  if (!(await poll(hasEnded, { timeoutMs: cancelTimeoutMs }))) log.warn({ path, reason }, 'nfs volume still in use');
 }

@@ -21,9 +21,9 @@ mkdir -p "$folder" && stat -c %u "$folder" && rmdir "$folder"`;
 
 /** Checks this host's part of the add-on `shared`, if it is enabled. Needs root. */
 export async function checkSharedVolumes(paths: ClusterPaths, host: Host): Promise<Finding[]> {
-  const state = await readState(paths, host);
-  if (state === undefined) return [];
-  const { wanted, problem } = state;
+  const wanted = await readWanted(paths);
+  if (wanted === undefined) return [];
+  const problem = await readProblemOfKubelet(paths, host);
   const missing = programsFor(wanted, host).filter((program) => !isOnPath(program));
   const findings = missing.map((program) =>
     finding(check, false, { problem: `${program} is missing`, remedy: installHint(program, findPackageManager()) }),
@@ -36,8 +36,8 @@ export async function checkSharedVolumes(paths: ClusterPaths, host: Host): Promi
 /** Returns the programs that this host lacks for the add-on `shared`. */
 export async function missingNfsPrograms(paths: ClusterPaths): Promise<HostProgram[]> {
   const host = findCompleteHost(paths);
-  const state = host && (await readState(paths, host));
-  return host && state ? programsFor(state.wanted, host).filter((program) => !isOnPath(program)) : [];
+  const wanted = host && (await readWanted(paths));
+  return host && wanted ? programsFor(wanted, host).filter((program) => !isOnPath(program)) : [];
 }
 
 /** Mounts the export, and creates and removes a folder, as the kubelet does. */
@@ -87,14 +87,15 @@ function programsFor({ node }: SharedExport, { nodeName }: Host): HostProgram[] 
 }
 
 /** Also returns undefined if the API does not work for this host, which the check `network` reports. */
-function readState(
-  paths: ClusterPaths,
-  { nodeName }: Host,
-): Promise<{ wanted: SharedExport; problem: string | undefined } | undefined> {
+function readWanted(paths: ClusterPaths): Promise<SharedExport | undefined> {
   const signal = AbortSignal.timeout(apiTimeoutMs);
-  return withHostClient(paths, async (client) => {
-    const wanted = await readSharedExport(client, signal);
-    if (wanted === undefined) return undefined;
-    return { wanted, problem: exportStatusOf(await client.resource(nodes).get(nodeName, { signal })).problem };
-  }).catch(() => undefined);
+  return withHostClient(paths, (client) => readSharedExport(client, signal)).catch(() => undefined);
+}
+
+function readProblemOfKubelet(paths: ClusterPaths, { nodeName }: Host): Promise<string | undefined> {
+  const signal = AbortSignal.timeout(apiTimeoutMs);
+  return withHostClient(paths, (client) => client.resource(nodes).get(nodeName, { signal })).then(
+    (node) => exportStatusOf(node).problem,
+    ({ message }: Error) => `the report of the kubelet cannot be read: ${message}`,
+  );
 }

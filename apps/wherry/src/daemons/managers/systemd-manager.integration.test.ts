@@ -92,6 +92,10 @@ describe('the systemd units', () => {
     expect(keys.filter((key) => hiding.test(key))).toEqual([]);
   });
 
+  test('of the kubelet allows the mount namespaces in which a shutdown cancels requests to an NFS server', () => {
+    expect(parseUnit(textOf('kubelet')).get('Service')?.get('RestrictNamespaces')).toEqual(['net mnt']);
+  });
+
   test("hide home directories unless the cluster's files are in one", () => {
     expect(parseUnit(textOf('apiserver')).get('Service')?.get('ProtectHome')).toEqual(['yes']);
     const own = clusterPaths('/root/my cluster');

@@ -10,8 +10,6 @@ export interface UnitFacts {
 const homeFolders = /^\/(home|root|run\/user|var\/home|var\/roothome)(\/|$)/;
 /** Folders that PrivateTmp hides. */
 const temporaryFolders = /^(\/var)?\/tmp(\/|$)/;
-/** With CRI-O, the kubelet runs podman, which unpacks images in a mount namespace. This line adds to an earlier one. */
-const podmanPermissions = 'RestrictNamespaces=mnt';
 
 /** Creates a unit from a template. Throws an error if the template has an unknown placeholder. */
 export function renderUnit(template: string, facts: UnitFacts): string {
@@ -25,7 +23,6 @@ export function renderUnit(template: string, facts: UnitFacts): string {
   const runtime = /\/(containerd|crio)\.sock$/.exec(endpoint)?.[1] ?? 'docker';
   const values: Readonly<Record<string, string>> = {
     RUNTIME_UNIT: `${runtime}.service`,
-    FOR_PODMAN: runtime === 'crio' ? podmanPermissions : '',
     HOME: escapeSpecifiers(home),
     CREATE_FOLDERS: writable.length > 0 ? `ExecStartPre=-+mkdir -p ${commandLine(writable)}` : '',
     // With `-`, the daemon starts without the folder, and can report what is wrong.

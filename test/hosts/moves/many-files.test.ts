@@ -14,24 +14,24 @@ async function peakOfKubeletMiB(host: Host): Promise<number> {
 }
 
 test('a million small files move without filling the memory of the kubelets, and can be pruned', async () => {
-  await using hosts = await startHosts(2);
+  await using hosts = await startHosts(3);
   await using cluster = await makeClusterWithOwnDisks(hosts);
-  const [source, target] = hosts.all as [Host, Host];
+  const [source, target] = cluster.workers as [Host, Host];
   const mail = await new Writer(cluster, 'mail').start(source);
   const sh = (host: Host, script: string) => host.ok(['sh', '-ec', `cd ${mail.path}; ${script}`], patience);
-  const peaksBefore = await Promise.all(hosts.all.map(peakOfKubeletMiB));
+  const peaksBefore = await Promise.all(cluster.workers.map(peakOfKubeletMiB));
   const expected = await sh(source, `${fill}; ${checksum}`);
   expect(expected).toMatch(/^1000000\n/);
 
-  const { stdout, stderr } = await source.wherry(mail.moveTo(target), patience);
-  const peaks = await Promise.all(hosts.all.map(peakOfKubeletMiB));
+  const { stdout, stderr } = await cluster.first.wherry(mail.moveTo(target), patience);
+  const peaks = await Promise.all(cluster.workers.map(peakOfKubeletMiB));
   console.log(stderr, { peaksBefore, peaks });
-  expect(stdout).toBe('persistentvolumeclaim/mail moved to host2\n');
+  expect(stdout).toBe('persistentvolumeclaim/mail moved to host3\n');
   await mail.expectMoved(source, target);
   expect(await sh(target, checksum)).toBe(expected);
   for (const [index, peak] of peaks.entries()) expect(peak - peaksBefore[index]!).toBeLessThan(100);
 
-  expect(await source.wherryOk(['volume', 'list'])).toMatch(/mail +Bound +host2.*\nmail +Old +host1/);
-  await source.wherryOk(['volume', 'prune', 'mail'], patience);
+  expect(await cluster.first.wherryOk(['volume', 'list'])).toMatch(/mail +Bound +host3.*\nmail +Old +host2/);
+  await cluster.first.wherryOk(['volume', 'prune', 'mail'], patience);
   expect(await mail.folders(source)).toEqual([]);
 });

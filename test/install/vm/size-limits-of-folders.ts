@@ -1,10 +1,16 @@
 // Runs as root in the virtual machine, because many kernels lack project quotas. 09-size-limits bundles it.
 import assert from 'node:assert/strict';
 import { execSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { mkdtempSync, renameSync, rmSync, statfsSync } from 'node:fs';
+import { PassThrough } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
 import { enforceSizeAnnotation } from '@wherry/api';
+import { packVolume } from '@wherry/basics/volume-tar';
 import { applySizeLimit, removeSizeLimit } from '../../../apps/kubelet/src/volumes/disk/size-limit.ts';
+import type { TaskContext } from '../../../apps/kubelet/src/volumes/move/move-context.ts';
+import { moveTasks } from '../../../apps/kubelet/src/volumes/move/move-tasks.ts';
 
 const full = /No space left on device|Disk quota exceeded/;
 
@@ -13,11 +19,12 @@ for (const type of ['xfs', 'ext4']) {
     const disk = mkdtempSync('/var/tmp/size limits-');
     const sh = (script: string, cwd = disk): string =>
       execSync(script, { cwd, env: { ...process.env, disk }, encoding: 'utf8', stdio: 'pipe' });
+    const volumeOf = (name: string, storage: string) => ({
+      metadata: { name, annotations: { [enforceSizeAnnotation]: 'true' } },
+      spec: { capacity: { storage }, hostPath: { path: `${disk}/${name}` } },
+    });
     const apply = (folder: string, storage: string): Promise<void> =>
-      applySizeLimit(`${disk}/${folder}`, {
-        metadata: { name: 'pv', annotations: { [enforceSizeAnnotation]: 'true' } },
-        spec: { capacity: { storage } },
-      });
+      applySizeLimit(`${disk}/${folder}`, volumeOf(folder, storage));
     // Root in an unprivileged container lacks this capability.
     const write = (file: string, sizeMiB: number): string =>
       sh(`setpriv --bounding-set=-sys_resource dd if=/dev/zero of=${file} bs=1M count=${sizeMiB} conv=fsync`);
@@ -76,6 +83,25 @@ for (const type of ['xfs', 'ext4']) {
       assert.equal(projectOf('outside'), 0);
       sh('rm b/sub/first && sync -f .');
       write('b/sub/second', 1);
+    });
+
+    await test('the backup of a lost node is restored above the limit', async () => {
+      sh('mkdir saved');
+      write('saved/first', 5);
+      const archive = await buffer(packVolume(`${disk}/saved`, assert.fail));
+      const context = {
+        volume: volumeOf('restored', '4Mi'),
+        rootDir: `${disk}/kubelet`,
+        evictionBytes: () => 0,
+        stream: new PassThrough().end(archive),
+        query: new URLSearchParams({ size: String(archive.length), sha256: hash('sha256', archive) }),
+        signal: new AbortController().signal,
+        onProgress: () => undefined,
+      } as unknown as TaskContext;
+      await moveTasks.unpack(context);
+      await moveTasks.activate(context);
+      sh('cmp saved/first restored/first');
+      assert.throws(() => write('restored/second', 1), full);
     });
 
     await test('an interrupted assignment is completed', async () => {

@@ -49,6 +49,7 @@ const pod: Pod = {
   spec: { containers: [], volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
 };
 const read = async () => (await readVolumeFolders(parts, [{ path, claim }], []))[0];
+const waitForSpace = () => eventually(async () => expect(await read()).toHaveProperty('freeBytes'));
 const calls = (): number => readFileSync(join(root, 'calls')).length;
 
 function replaceProgram(name: string, script: string): void {
@@ -73,11 +74,14 @@ test('each recorded folder is reported with its role, and a damaged record hides
   for (const one of [path, `${path}.incoming`, `${path}.old-1`, join(root, 'own')])
     await records.writeFolder({ path: one, claim });
   writeFileSync(join(root, volumeRecordsFolder, 'damaged'), 'null');
-  expect(await readVolumeFolders(parts, await records.list(log), [pod])).toMatchObject([
-    { volume, claim, path, role: 'current', isMissing: false },
-    { volume, role: 'incoming', isMissing: true },
-    { volume, role: 'old', isMissing: false },
-  ]);
+  const listed = await records.list(log);
+  await eventually(async () =>
+    expect(await readVolumeFolders(parts, listed, [pod])).toMatchObject([
+      { volume, claim, path, role: 'current', isMissing: false },
+      { volume, role: 'incoming', isMissing: true },
+      { volume, role: 'old', isMissing: false },
+    ]),
+  );
   expect(warn).toHaveBeenCalledOnce();
 });
 
@@ -85,9 +89,8 @@ test('during a slow count, a scrape has the free space and no usage', async () =
   replaceProgram('du', 'until [ -e finish ]; do sleep 0.1; done; echo 123');
   const registry = new Registry();
   registerVolumeMetrics(registry, parts, () => [pod, pod]);
-  const during = await registry.metrics();
-  expect(during).toMatch(/^kubelet_volume_stats_available_bytes/m);
-  expect(during).not.toMatch(/^kubelet_volume_stats_used_bytes/m);
+  await eventually(async () => expect(await registry.metrics()).toMatch(/^kubelet_volume_stats_available_bytes/m));
+  expect(await registry.metrics()).not.toMatch(/^kubelet_volume_stats_used_bytes/m);
   writeFileSync(join(root, 'finish'), '');
   await eventually(async () => expect(await registry.metrics()).toMatch(/^kubelet_volume_stats_used_bytes.* 123$/m));
   expect(await readVolumeFolders(parts, [], [pod, pod])).toMatchObject([{ volume, claim, usedBytes: 123 }]);
@@ -97,11 +100,12 @@ test('during a slow count, a scrape has the free space and no usage', async () =
 test('the pause after a count is a hundred times its duration', async () => {
   vi.useFakeTimers({ toFake: ['performance'] });
   replaceProgram('du', 'until [ -e finish ]; do sleep 0.1; done; wc -l < calls');
-  await read();
+  await waitForSpace();
   vi.advanceTimersByTime(10_000);
   writeFileSync(join(root, 'finish'), '');
   await eventually(async () => expect(await read()).toMatchObject({ usedBytes: 1 }));
   vi.advanceTimersByTime(999_000);
+  await waitForSpace();
   expect(await read()).toMatchObject({ usedBytes: 1 });
   vi.advanceTimersByTime(2_000);
   await eventually(async () => expect(await read()).toMatchObject({ usedBytes: 2 }));
@@ -109,7 +113,7 @@ test('the pause after a count is a hundred times its duration', async () => {
 
 test('a disk that starts to hang has no sizes, and gets only one process', async () => {
   vi.useFakeTimers({ toFake: ['performance'] });
-  expect(await read()).toHaveProperty('freeBytes');
+  await waitForSpace();
   replaceProgram('stat', 'exec sleep 1000');
   for (let round = 0; round < 3; round++) {
     vi.advanceTimersByTime(60_000);
@@ -125,7 +129,7 @@ test('files that are deleted during a count do not spoil it', async () => {
 
 test('a count that could not read a folder is not reported', async () => {
   replaceProgram('du', 'echo 5; echo "du: cannot read directory a: Permission denied" >&2; exit 1');
-  await read();
+  await waitForSpace();
   await eventually(() => expect(warn).toHaveBeenCalledOnce());
   expect(await read()).toMatchObject({ usedBytes: undefined, freeBytes: expect.any(Number) });
 });

@@ -76,10 +76,17 @@ test('after the taint or the deletion of the node, only the restore is left', as
     expect(await why(nodes, volumes(saved))).toMatchObject([{ reason: 'VolumeOnLostNode', commands: [restore] }]);
 });
 
+test('claims whose latest backups differ get one command each', async () => {
+  expect(await why([node('b')], [volume('data', saved), volume('log')])).toMatchObject([
+    { repair: expect.stringMatching(/9h old.*restore data -n/s) },
+    { repair: expect.stringMatching(/No backup is known.*restore log -n/s) },
+  ]);
+});
+
 test('a claim without a pod and without a backup is reported only if its node is lost', async () => {
   expect(await why([node('a')], volumes(), 'none')).toEqual([]);
   expect(await why([node('b')], volumes(), 'none')).toMatchObject([
-    { repair: expect.stringContaining('No backup is known') },
+    { repair: expect.stringMatching(/No backup is known.*# kubectl delete persistentvolumeclaim\/log/s) },
   ]);
 });
 

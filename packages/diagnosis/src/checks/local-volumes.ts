@@ -10,7 +10,7 @@ import {
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, refOf, type Explanation, type Fault } from '../finding.ts';
-import { note } from '../repairs/commands.ts';
+import { commandOn, irreversible, note } from '../repairs/commands.ts';
 import { localClaimOf, localClaimsOf, volumeCommand, type LocalClaim } from '../repairs/local-volumes.ts';
 import { listNames } from '../wording.ts';
 import { isNodeLost, releaseVolumesCommands } from './nodes.ts';
@@ -60,7 +60,7 @@ function findGroups(view: ClusterView): Set<Group> {
 
 function repairKeyOf(local: LocalClaim): string {
   const move = blockingMoveOf(local);
-  return move ? `${move.from} ${move.to} ${move.isRestore}` : local.nodeName;
+  return move ? `${move.from} ${move.to} ${move.isRestore}` : `${local.nodeName} ${lastBackupOf(local.volume)?.file}`;
 }
 
 function isUnavailable(view: ClusterView, local: LocalClaim): boolean {
@@ -81,7 +81,7 @@ function isLost(view: ClusterView, nodeName: string): boolean {
 }
 
 function explainLoss(view: ClusterView, { claims, pods: [pod] }: Group): Explanation {
-  const [{ nodeName }] = claims;
+  const [{ nodeName, claim }] = claims;
   const node = view.get('Node', nodeName);
   const steps = [];
   let state = 'was deleted';
@@ -100,6 +100,8 @@ function explainLoss(view: ClusterView, { claims, pods: [pod] }: Group): Explana
       : `Restore a copy of the backup. Its data is ${humanDuration(Math.max(...agesMs))} old, and later changes are lost:`;
   const target = pod && findTargetNode(view, pod, [nodeName]);
   steps.push(note(advice), volumeCommand('restore', claims, '--from', 'FILE', '--to', target ?? 'NODE'));
+  if (pod === undefined)
+    steps.push(irreversible('If you no longer need the data, delete the claim.', commandOn('delete', claim)));
   return {
     reason: 'VolumeOnLostNode',
     cause: `The data of ${titleOfClaims(claims)} is on the node ${nodeName}, which ${state}.`,

@@ -8,6 +8,7 @@ import { unpackVolume } from '@wherry/basics/volume-tar';
 import { receiveFolder } from '../copy/receive-folder.ts';
 import { sendFolder } from '../copy/send-folder.ts';
 import { isMounted } from '../disk/mounts.ts';
+import { applySizeLimit, removeSizeLimit } from '../disk/size-limit.ts';
 import { VolumeRecords } from '../disk/volume-records.ts';
 import { prepareProvisionedDirectory } from '../host-path.ts';
 import type { TaskContext } from './move-context.ts';
@@ -87,7 +88,10 @@ async function unpack(context: TaskContext): Promise<string> {
   const { evictionBytes } = await readDisk(folders.incoming, context);
   const warnings: string[] = [];
   const archive = leavingFreeSpace(folders.incoming, readArchive(context), evictionBytes);
+  // A backup can be larger than the limit of its volume, which xfs also enforces for root.
+  await removeSizeLimit(folders.copy);
   await unpackVolume(folders.copy, archive, (problem) => warnings.push(`some files ${problem}`));
+  await applySizeLimit(folders.copy, context.volume);
   await runProgram('sync', ['--file-system', folders.incoming], { timeoutMs: diskTimeoutMs });
   return warnings.join('; ');
 }

@@ -1,4 +1,4 @@
-import type { PersistentVolume } from '@wherry/api';
+import { hasBackupHooks, type PersistentVolume } from '@wherry/api';
 import { humanDuration } from '@wherry/basics';
 import { bool, defineCommand, string, UsageError, type Session } from '@wherry/command-line';
 import { Progress } from '../../host/progress.ts';
@@ -7,6 +7,7 @@ import { cancelMoves } from '../../life-cycle/volume-moves/end-move.ts';
 import {
   nodeNameOf,
   readClusterObjects,
+  usersOf,
   volumeOfClaim,
   type ClusterObjects,
 } from '../../life-cycle/volume-moves/cluster-objects.ts';
@@ -88,6 +89,8 @@ wherry volume restore data-db-0 --from host2.backup --to host3`,
     const { createdAt, archives } = await openArchives(flags.from, volumes);
     const progress = new Progress(io.stderr);
     progress.note(`the backup is from ${createdAt}, ${humanDuration(Date.now() - Date.parse(createdAt))} ago`);
+    if (usersOf(cluster.pods, volumes).some(hasBackupHooks))
+      progress.warn('if the backup hook of the pod writes a dump, load that dump: the other files may be inconsistent');
     const options = { client: await session.client(), progress, signal: session.signal };
     // No kubelet confirms the end of the pods on a lost node.
     await moveVolumes({ ...options, ...plan, volumes, archives, ignoresBudgets: true, gracePeriodSeconds: 0 });

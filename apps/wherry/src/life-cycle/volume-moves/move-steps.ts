@@ -158,7 +158,7 @@ export class MoveSteps {
     const onProgress = ({ activity, bytes, totalBytes }: VolumeTaskProgress): void => {
       this.hasCopied ||= bytes > 0;
       const total = totalBytes === undefined ? '' : ` of ${formatStorage(totalBytes)}`;
-      progress.update(`${activity === 'copying' ? 'copied' : 'verified'} ${formatStorage(bytes)}${total}`);
+      progress.update(`${activity === 'copying' ? 'copied' : 'verifying'} ${formatStorage(bytes)}${total}`);
     };
     const archive = task === 'unpack' ? archives?.get(name) : undefined;
     return runKubeletTask(client, { node: move[side], folder: name, task, secret, archive, signal, onProgress });

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { Host } from '../../harness/hosts/host.ts';
 import { startHosts } from '../../harness/hosts/hosts.ts';
@@ -9,8 +10,8 @@ const fill = 'for n in $(seq 1000); do mkdir -p many/$n; seq -f "$n %g" 1000 | s
 const checksum = 'find many -type f | wc -l; tar --sort=name -c many | sha256sum';
 
 async function peakOfKubeletMiB(host: Host): Promise<number> {
-  const script = 'grep VmHWM /proc/$(systemctl show --value --property=MainPID wherry-kubelet)/status';
-  return Number(/\d+/.exec(await host.ok(['sh', '-ec', script]))) / 1024;
+  const pid = await host.systemd!.pidOf(host.unitOf('kubelet'));
+  return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) / 1024;
 }
 
 test('a million small files move without filling the memory of the kubelets, and can be pruned', async () => {

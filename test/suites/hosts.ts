@@ -150,7 +150,7 @@ export const hostsSuites: readonly Suite[] = [
   {
     name: 'volume-move-many-files',
     level: 'all',
-    minutes: 10,
+    minutes: 15,
     files: 'test/hosts/moves/many-files.test.ts',
     covers: volumeMoves,
     programs: ['getfattr:attr'],

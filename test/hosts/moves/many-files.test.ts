@@ -35,4 +35,6 @@ test('a million small files move without filling the memory of the kubelets, and
   expect(await cluster.first.wherryOk(['volume', 'list'])).toMatch(/mail +Bound +host3.*\nmail +Old +host2/);
   await cluster.first.wherryOk(['volume', 'prune', 'mail'], patience);
   expect(await mail.folders(source)).toEqual([]);
+  // The removal of the hosts has too little time for these files.
+  await sh(target, 'rm -r many');
 });

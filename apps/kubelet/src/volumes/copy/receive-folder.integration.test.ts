@@ -48,6 +48,13 @@ asRoot('a copy', () => {
 
   test('of an empty folder is empty', () => expectExactCopy());
 
+  test('of empty files reports growing progress without a total', async () => {
+    sh('touch {1..100}');
+    const onProgress = vi.fn();
+    await expectExactCopy({ onProgress });
+    expect(onProgress).toHaveBeenCalledWith({ activity: 'copying', bytes: expect.toSatisfy((bytes) => bytes > 1000) });
+  });
+
   test('leaves SELinux labels to the target', async () => {
     sh('touch file; setfattr -n security.selinux -v system_u:object_r:etc_t:s0 file');
     await copy.receive();

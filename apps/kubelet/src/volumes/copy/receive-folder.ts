@@ -66,12 +66,12 @@ async function copy(options: ReceiveOptions, source: Survey, present: Survey): P
   const totalBytes = dataBytesOf(source);
   let bytes = 0;
   function advance(moreBytes: number): void {
-    bytes = Math.min(totalBytes, bytes + moreBytes);
-    options.onProgress({ activity: 'copying', bytes, totalBytes });
+    bytes += moreBytes;
+    // The count includes names and attributes, which can outweigh the data of small files.
+    options.onProgress({ activity: 'copying', bytes, ...(bytes <= totalBytes && { totalBytes }) });
   }
   advance(dataBytesOf(present));
   await pull(options, { source, task: 'copy', files: null, onData: advance });
-  advance(totalBytes);
 }
 
 async function verifyInAdvance(options: ReceiveOptions, source: SourceSurvey, marks: VerifiedMarks): Promise<void> {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { freeMemoryWhenIdle } from './free-memory.ts';
+import { freeMemoryWhenIdle, freeRelayedChunks } from './free-memory.ts';
 
 const mib = 2 ** 20;
 const collect = vi.fn();
@@ -54,4 +54,9 @@ test('the space for young objects is freed after a load that left no old objects
 test('a large heap is left to Node, because the daemon would answer nobody meanwhile', () => {
   heapBytes = 200 * mib;
   expect(check()).toBe(0);
+});
+
+test('a long stream causes one collection of young objects for every 2 MiB', () => {
+  for (let chunk = 0; chunk < 5; chunk++) freeRelayedChunks(new Uint8Array(mib));
+  expect(collect.mock.calls).toEqual([[{ type: 'minor' }], [{ type: 'minor' }]]);
 });

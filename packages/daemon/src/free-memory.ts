@@ -52,6 +52,21 @@ export function freeMemoryWhenIdle(
   }, checkMs).unref();
 }
 
+/** A small heap may grow by only a few MiB before V8 marks it, and each chunk is copied several times. */
+const maxRelayedBytes = 2 * 2 ** 20;
+let relayedBytes = 0;
+
+/**
+ * Counts a chunk of a long stream, and frees the earlier ones with a cheap collection of young objects. V8 would let
+ * them pile up until it marks the whole heap, again and again.
+ */
+export function freeRelayedChunks({ length }: Uint8Array): void {
+  relayedBytes += length;
+  if (relayedBytes < maxRelayedBytes) return;
+  relayedBytes = 0;
+  globalThis.gc?.({ type: 'minor' });
+}
+
 function spaceBytes(age: 'young' | 'old'): number {
   let bytes = 0;
   for (const { space_name: name, space_size: size } of getHeapSpaceStatistics()) {

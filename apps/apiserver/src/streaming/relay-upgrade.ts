@@ -1,6 +1,7 @@
 import { STATUS_CODES, type ClientRequest, type IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { internalError, serviceUnavailable } from '@wherry/apimachinery';
+import { freeRelayedChunks } from '@wherry/daemon/free-memory';
 import { forwardedResponseHeaders } from './forwarded-headers.ts';
 
 /** The response of a backend that has not upgraded the connection. */
@@ -100,6 +101,7 @@ export function connectStreams(client: Duplex, backend: Duplex, stopping: AbortS
     for (const socket of [client, backend]) {
       socket.on('error', end);
       socket.once('close', end);
+      socket.on('data', freeRelayedChunks);
       const { setTimeout: setIdle } = socket as { setTimeout?: (ms: number, onIdle: () => void) => void };
       setIdle?.call(socket, streamIdleMs, end);
     }

@@ -1,4 +1,5 @@
 import type { Duplex, Writable } from 'node:stream';
+import { freeRelayedChunks } from '@wherry/daemon/free-memory';
 
 const frameTypes = { data: 1, heartbeat: 2, end: 3, failure: 4 };
 const headerBytes = 5;
@@ -38,6 +39,7 @@ export class Channel {
 
   /** Sends data. Only `receive()` reports a lost connection. */
   send(chunk: Buffer): Promise<void> {
+    freeRelayedChunks(chunk);
     return this.#sendFrame(frameTypes.data, chunk);
   }
 
@@ -77,6 +79,7 @@ export class Channel {
       }
       this.#silentSeconds = 0;
       left -= chunk.length;
+      freeRelayedChunks(chunk);
       yield chunk;
     }
   }

@@ -64,7 +64,7 @@ async function checkAmongNodes(paths: ClusterPaths, host: Host): Promise<Finding
 }
 
 /** A check that cannot run is reported as such, and does not hide the others. */
-async function orUnchecked(check: string, run: () => Promise<Finding[]>): Promise<Finding[]> {
+export async function orUnchecked(check: string, run: () => Promise<Finding[]>): Promise<Finding[]> {
   try {
     return await run();
   } catch (error) {

@@ -1,6 +1,7 @@
 import { nfsFailureOf, nodes } from '@wherry/api';
 import { exportStatusOf, type SharedExport } from '@wherry/api/shared-export';
 import { ProgramError, runProgram } from '@wherry/basics';
+import type { RestClient } from '@wherry/client';
 import { readSharedExport } from '../../add-ons/shared/export-status.ts';
 import type { Host } from '../../config/host.ts';
 import { finding, type Finding } from '../../host/finding.ts';
@@ -9,6 +10,7 @@ import { withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { findPackageManager, type HostProgram, installHint, isOnPath } from '../../host/packages.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { checkFirewall } from '../host/check-firewall.ts';
+import { orUnchecked } from './check-membership.ts';
 
 const check = 'shared volumes';
 const apiTimeoutMs = 8_000;
@@ -20,10 +22,15 @@ folder=/tmp/.wherry-doctor-$$
 mkdir -p "$folder" && stat -c %u "$folder" && rmdir "$folder"`;
 
 /** Checks this host's part of the add-on `shared`, if it is enabled. Needs root. */
-export async function checkSharedVolumes(paths: ClusterPaths, host: Host): Promise<Finding[]> {
-  const wanted = await readWanted(paths);
+export function checkSharedVolumes(paths: ClusterPaths, host: Host): Promise<Finding[]> {
+  return orUnchecked(check, () => withHostClient(paths, (client) => checkExport(client, host)));
+}
+
+async function checkExport(client: RestClient, host: Host): Promise<Finding[]> {
+  const signal = AbortSignal.timeout(apiTimeoutMs);
+  const wanted = await readSharedExport(client, signal);
   if (wanted === undefined) return [];
-  const problem = await readProblemOfKubelet(paths, host);
+  const { problem } = exportStatusOf(await client.resource(nodes).get(host.nodeName, { signal }));
   const missing = programsFor(wanted, host).filter((program) => !isOnPath(program));
   const findings = missing.map((program) =>
     finding(check, false, { problem: `${program} is missing`, remedy: installHint(program, findPackageManager()) }),
@@ -36,8 +43,9 @@ export async function checkSharedVolumes(paths: ClusterPaths, host: Host): Promi
 /** Returns the programs that this host lacks for the add-on `shared`. */
 export async function missingNfsPrograms(paths: ClusterPaths): Promise<HostProgram[]> {
   const host = findCompleteHost(paths);
-  const wanted = host && (await readWanted(paths));
-  return host && wanted ? programsFor(wanted, host).filter((program) => !isOnPath(program)) : [];
+  if (host === undefined) return [];
+  const wanted = await withHostClient(paths, (client) => readSharedExport(client, AbortSignal.timeout(apiTimeoutMs)));
+  return wanted ? programsFor(wanted, host).filter((program) => !isOnPath(program)) : [];
 }
 
 /** Mounts the export, and creates and removes a folder, as the kubelet does. */
@@ -84,18 +92,4 @@ export async function probeExport(wanted: SharedExport, host: Pick<Host, 'nodeIp
 
 function programsFor({ node }: SharedExport, { nodeName }: Host): HostProgram[] {
   return node === nodeName ? ['mount.nfs', 'exportfs'] : ['mount.nfs'];
-}
-
-/** Also returns undefined if the API does not work for this host, which the check `network` reports. */
-function readWanted(paths: ClusterPaths): Promise<SharedExport | undefined> {
-  const signal = AbortSignal.timeout(apiTimeoutMs);
-  return withHostClient(paths, (client) => readSharedExport(client, signal)).catch(() => undefined);
-}
-
-function readProblemOfKubelet(paths: ClusterPaths, { nodeName }: Host): Promise<string | undefined> {
-  const signal = AbortSignal.timeout(apiTimeoutMs);
-  return withHostClient(paths, (client) => client.resource(nodes).get(nodeName, { signal })).then(
-    (node) => exportStatusOf(node).problem,
-    ({ message }: Error) => `the report of the kubelet cannot be read: ${message}`,
-  );
 }

@@ -114,7 +114,10 @@ async function installMissing(paths: ClusterPaths, endpoint: string, cluster: Cl
   const progress = new Progress();
   await installNodePrograms(paths, endpoint, progress);
   await installNetworkPrograms(cluster, progress);
-  const forNfs = await missingNfsPrograms(paths);
+  const forNfs = await missingNfsPrograms(paths).catch(({ message }: Error) => {
+    progress.warn(`cannot tell whether this host needs the programs for NFS: ${message}`);
+    return [];
+  });
   if (forNfs.length > 0) await progress.step('NFS programs', () => installPrograms(forNfs, progress));
 }
 

@@ -2,6 +2,7 @@ import { type CommandSpec, type Flag, type Flags, globalFlags } from '@wherry/co
 import { commonFlags, flagDefaultText, flagName, type FlagTable } from '@wherry/daemon';
 import { cloudFlags } from '../../apps/cloud-controller-manager/src/flags.ts';
 import { dashboardFlags } from '../../apps/dashboard/src/flags.ts';
+import { certificateFlags } from '../../apps/ingress-certificates/src/flags.ts';
 import { metricsFlags } from '../../apps/metrics-server/src/flags.ts';
 import { autoscalerFlags } from '../../apps/vertical-pod-autoscaler/src/flags.ts';
 import { wherryCommands } from '../../apps/wherry/src/command-list.ts';
@@ -37,6 +38,7 @@ export function daemonReference(): string {
     'cloud-controller-manager': cloudFlags,
     'metrics-server': metricsFlags,
     'vertical-pod-autoscaler': autoscalerFlags,
+    'ingress-certificates': certificateFlags,
     dashboard: dashboardFlags,
   };
   const introduction = `The defaults are those of the programs. \`wherry\` passes other values for some flags, and [settings.md](settings.md) shows how to change them. ${generated}`;

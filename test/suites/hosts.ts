@@ -188,6 +188,14 @@ export const hostsSuites: readonly Suite[] = [
     programs: [...ssh, `released-${lastRelease}`],
   },
   {
+    name: 'https',
+    level: 'all',
+    minutes: 7,
+    files: 'test/hosts/https/*.test.ts',
+    covers: ['apps/ingress-certificates', 'apps/wherry/src/add-ons/https', 'deploy/addons/ingress*.yaml'],
+    programs: ['traefik', 'pebble', 'bind'],
+  },
+  {
     name: 'ipv6',
     level: 'all',
     minutes: 5,

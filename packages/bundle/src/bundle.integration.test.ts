@@ -57,6 +57,11 @@ describe('a bundle without access to the rest of the repository', () => {
     expect(stdout).toContain('--log-file');
   });
 
+  test('the program of the cloud-controller-manager contains ingress-certificates', async () => {
+    const args = [...confined('cloud-controller-manager'), 'ingress-certificates', '--help'];
+    expect((await run(process.execPath, args, options())).stdout).toContain('--challenge-port');
+  });
+
   test('the program of the metrics-server contains the vertical autoscaler, but no schemas of the API', async () => {
     const { stdout } = await run(
       process.execPath,

@@ -6,7 +6,7 @@ import { build, type BuildOptions, stop } from 'esbuild';
 import { podPrograms, deployFilePath, programPath, licenseNoticesFile } from './program-path.ts';
 import { bundleDashboard } from './bundle-dashboard.ts';
 import { readLicenseNotices } from './license-notices.ts';
-import { sourceSubstitutionPlugin, withAutoscaler } from './source-substitutions.ts';
+import { secondProgramSuffix, sourceSubstitutionPlugin } from './source-substitutions.ts';
 
 const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
 /** Programs that share code. esbuild puts common code and code that is loaded on demand into separate files. */
@@ -137,8 +137,7 @@ export async function bundlePodPrograms(): Promise<Map<string, BundledProgram>> 
 }
 
 function podEntryPoints(): Record<string, string> {
-  const suffixOf = (app: string): string => (app === 'metrics-server' ? withAutoscaler : '');
-  return Object.fromEntries(podPrograms.map((app) => [app, programPath(app) + suffixOf(app)]));
+  return Object.fromEntries(podPrograms.map((app) => [app, programPath(app) + secondProgramSuffix(app)]));
 }
 
 async function buildOptions(arch: string = process.arch): Promise<BuildOptions> {

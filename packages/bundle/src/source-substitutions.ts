@@ -23,15 +23,25 @@ const substitutesFor = (arch: string): [ending: string, contents: string][] => [
 ];
 
 /**
- * Suffix for the path of the metrics-server's main file. With it, the bundle runs the vertical autoscaler if that is its
- * first argument. The two programs share most of their code, and a separate image would slow down each host's setup.
+ * Optional programs that are part of the bundle of another one, and run if their name is its first argument. Each pair
+ * shares most of its code, and a separate image would slow down each host's setup.
  */
-export const withAutoscaler = '?with-autoscaler';
-const metricsServerOrAutoscaler = `
-if (process.argv[2] === 'vertical-pod-autoscaler') {
+const secondPrograms: Readonly<Record<string, string>> = {
+  'metrics-server': 'vertical-pod-autoscaler',
+  'cloud-controller-manager': 'ingress-certificates',
+};
+const secondMark = '?with=';
+const mainOrSecond = (second: string): string => `
+if (process.argv[2] === '${second}') {
   process.argv.splice(2, 1);
-  import('../../vertical-pod-autoscaler/src/main.ts');
+  import('../../${second}/src/main.ts');
 } else import('./main.ts');`;
+
+/** Returns the suffix for the path of a main file that adds the second program to its bundle, if it has one. */
+export function secondProgramSuffix(app: string): string {
+  const second = secondPrograms[app];
+  return second === undefined ? '' : secondMark + second;
+}
 
 /** Calls that load a package on demand, in a way that esbuild does not recognize. */
 const deferredRequire = /createRequire\(import\.meta\.url\)(?=\(')/g;
@@ -50,8 +60,10 @@ export function sourceSubstitutionPlugin(scripts: ReadonlySet<string>, arch: str
       for (const [ending, contents] of substitutesFor(arch)) {
         onLoad({ filter: pathFilter(`${ending.replaceAll('.', '\\.')}$`) }, () => ({ contents, loader: 'js' }));
       }
-      onLoad({ filter: pathFilter(String.raw`/apps/metrics-server/src/main\.ts$`) }, ({ suffix }) =>
-        suffix === withAutoscaler ? { contents: metricsServerOrAutoscaler, loader: 'js' } : undefined,
+      onLoad({ filter: pathFilter(String.raw`/apps/[\w-]+/src/main\.ts$`) }, ({ suffix }) =>
+        suffix.startsWith(secondMark)
+          ? { contents: mainOrSecond(suffix.slice(secondMark.length)), loader: 'js' }
+          : undefined,
       );
       onLoad({ filter: pathFilter(String.raw`/apps/dashboard/src/page/bundled-files\.ts$`) }, async () => {
         const { files } = await bundleDashboard();

@@ -3,11 +3,11 @@ import { Progress } from '../host/progress.ts';
 import { type AddOn, addOns } from './add-on-list.ts';
 import { type AddOnRecord, readAddOnRecords, recordAppliedAddOn } from './add-on-record.ts';
 import { readMissingVersions } from './gateway/install-definitions.ts';
-import { wherryAppsOf, type ManifestValues, renderManifest, readManifest } from './manifest.ts';
+import { wherryAppsOf, type ManifestValues, renderManifest, readChosenManifest } from './manifest.ts';
 import { releaseUserObjects } from './release-user-objects.ts';
 import { manifestAndRecordedObjects, deleteAddOnObjects, updateAddOn } from './update-add-on.ts';
 
-export interface KeepAddOnsCurrentOptions extends Omit<ManifestValues, 'images' | 'withGatewayApi' | 'sharedExport'> {
+export interface KeepAddOnsCurrentOptions extends Pick<ManifestValues, 'dnsAddress' | 'volumeFolder'> {
   /** Names of the add-ons; all by default. */
   readonly names?: readonly string[];
   /** Waits until the image of an app is ready and returns its name. By default, the image in the manifest is used. */
@@ -74,13 +74,13 @@ async function valuesFor(
 ): Promise<ManifestValues> {
   const { dnsAddress, volumeFolder, imageOf } = options;
   const before = record.applied?.values;
-  const apps = imageOf === undefined ? [] : wherryAppsOf(readManifest(addOn));
+  const apps = imageOf === undefined ? [] : wherryAppsOf(readChosenManifest(addOn, before));
   const images = await Promise.all(apps.map(async (app) => [app, await imageOf!(app)] as const));
   return {
+    ...before,
     dnsAddress: dnsAddress ?? before?.dnsAddress,
     volumeFolder: volumeFolder ?? before?.volumeFolder,
     images: { ...before?.images, ...Object.fromEntries(images) },
-    sharedExport: before?.sharedExport,
   };
 }
 
@@ -108,7 +108,7 @@ export async function applyAddOn(
   if (addOn.name === 'shared' && values.sharedExport === undefined)
     return { messages: ['its export is not recorded; run "wherry addon enable shared"'], failed: true };
   const withGatewayApi = addOn.name === 'ingress' && (await canServeGatewayApi(client));
-  const manifest = renderManifest(addOn, readManifest(addOn), { ...values, withGatewayApi });
+  const manifest = renderManifest(addOn, readChosenManifest(addOn, values), { ...values, withGatewayApi });
   const { objects, ...outcome } = await updateAddOn(client, manifest, { addOn, record, force });
   // Without a record, the next call still recognizes the objects of an earlier version.
   const isUnfinished = outcome.failed && record.applied === undefined;
@@ -125,7 +125,7 @@ export async function removeAddOn(client: RestClient, addOn: AddOn, { record, va
   if (record.applied === undefined && record.enabled === undefined) return { messages: [], failed: false };
   const { messages, remaining } = await deleteAddOnObjects(
     client,
-    manifestAndRecordedObjects(readManifest(addOn), record),
+    manifestAndRecordedObjects(readChosenManifest(addOn, values), record),
     {
       addOn,
       record,

@@ -6,13 +6,14 @@ import { expect, test } from 'vitest';
 import { addOns, addOnManifestPath } from './add-on-list.ts';
 import { wherryAppsOf, sortForCreation, renderManifest, readManifest, addOnResourceOf } from './manifest.ts';
 
+const manifests = [...addOns, { name: 'ingress-certificates' }];
 const byName = (name: string) => addOns.find((addOn) => addOn.name === name)!;
 const find = (objects: readonly KubeObject[], kind: string): unknown => objects.find((object) => object.kind === kind);
 
 test('every manifest belongs to an add-on, and has only objects that can be applied', () => {
   const files = readdirSync(dirname(addOnManifestPath('dns')));
-  expect(files.toSorted()).toEqual(addOns.map(({ name }) => `${name}.yaml`).toSorted());
-  for (const addOn of addOns)
+  expect(files.toSorted()).toEqual(manifests.map(({ name }) => `${name}.yaml`).toSorted());
+  for (const addOn of manifests)
     for (const object of readManifest(addOn)) {
       expect(addOnResourceOf(object).namespaced, addOn.name).toBe(object.metadata.namespace !== undefined);
       expect(object.metadata.labels ?? {}).not.toHaveProperty('wherry.io/add-on');
@@ -69,7 +70,7 @@ test('an unknown kind is rejected', () => {
 });
 
 test('every container has more than five minutes to start, and no probe has the default timeout of a second', () => {
-  const workloads = addOns.flatMap(readManifest).filter(({ kind }) => kind === 'Deployment') as Deployment[];
+  const workloads = manifests.flatMap(readManifest).filter(({ kind }) => kind === 'Deployment') as Deployment[];
   const containers = workloads.flatMap(({ spec }) => spec?.template.spec?.containers ?? []);
   expect(containers).not.toEqual([]);
   for (const { name, startupProbe, livenessProbe, readinessProbe } of containers) {
@@ -79,10 +80,15 @@ test('every container has more than five minutes to start, and no probe has the 
   }
 });
 
-test.each(addOns)('the pods of $name leave a lost node within seconds', (addOn) => {
+test.each(manifests)('the pods of $name leave a lost node within seconds', (addOn) => {
   for (const object of readManifest(addOn).filter(({ kind }) => kind === 'Deployment')) {
     const { tolerations = [] } = (object as Deployment).spec.template.spec;
     const keys = tolerations.filter(({ tolerationSeconds }) => tolerationSeconds === 10).map(({ key }) => key);
     expect(keys).toEqual(['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable']);
   }
+});
+
+test('the same Traefik orders the certificates and serves them', () => {
+  const images = JSON.stringify(manifests.map(readManifest)).match(/docker\.io\/traefik:[^"]+/g);
+  expect(images).toEqual([images?.[0], images?.[0]]);
 });

@@ -6,12 +6,14 @@ import { creationRank } from '@wherry/client/manifests';
 import { parseAllDocuments } from 'yaml';
 import { type AddOn, addOnManifestPath } from './add-on-list.ts';
 import { gatewayClasses, gatewayGroup, gateways } from './gateway/resources.ts';
+import type { HttpsValues } from './https/https-flags.ts';
+import { addHttps } from './https/https-manifest.ts';
 
 /** Label on all objects of an add-on. Its value is the name of the add-on. */
 export const addOnLabel = 'wherry.io/add-on';
 
 /** Values that differ between clusters. They replace the values in the manifests of the add-ons. */
-export interface ManifestValues {
+export interface ManifestValues extends HttpsValues {
   /** Images by the name of their app, such as `cluster-dns`. */
   readonly images?: Readonly<Record<string, string>> | undefined;
   /** Cluster IP of the Service kube-system/kube-dns. */
@@ -31,7 +33,13 @@ const gatewayProviderArgs = [
   '--providers.kubernetesgateway.statusaddress.service.name=traefik',
 ];
 
-export function readManifest({ name }: AddOn): KubeObject[] {
+/** Returns the manifest of an add-on, with the optional parts that the values turn on. */
+export function readChosenManifest(addOn: AddOn, values: ManifestValues | undefined): KubeObject[] {
+  const parts = values?.acme === undefined ? [addOn] : [addOn, { name: 'ingress-certificates' }];
+  return parts.flatMap(readManifest);
+}
+
+export function readManifest({ name }: Pick<AddOn, 'name'>): KubeObject[] {
   const documents = parseAllDocuments(readFileSync(addOnManifestPath(name), 'utf8'));
   return documents.flatMap((document) => {
     if (document.errors[0] !== undefined) throw document.errors[0];
@@ -60,6 +68,7 @@ export function renderManifest(addOn: AddOn, manifest: readonly KubeObject[], va
       if (container['name'] === 'traefik' && values.withGatewayApi === true)
         container['args'] = [...(container['args'] as string[]), ...gatewayProviderArgs];
     }
+    addHttps(object, values);
     const { kind, metadata, spec, parameters } = object;
     if (kind === 'Service' && metadata.name === 'kube-dns' && spec !== undefined && values.dnsAddress !== undefined)
       spec['clusterIP'] = values.dnsAddress;

@@ -5,8 +5,9 @@ import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 import { daemonSetRolloutStatus, deploymentRolloutStatus } from '@wherry/kubectl/rollout-status';
 import { addOns, withNeededAddOn } from './add-on-list.ts';
+import { type AddOnRecords, readAddOnRecords } from './add-on-record.ts';
 import { readGatewayProblem } from './gateway/gateway-status.ts';
-import { readManifest } from './manifest.ts';
+import { readChosenManifest } from './manifest.ts';
 
 const pollMs = 250;
 /** The status of a pod may be older than an image that was just built. The kubelet looks again every 10 seconds. */
@@ -100,12 +101,16 @@ interface WaitLimits {
 }
 
 /** Like `waitForWorkloads`, for an add-on and the one that it needs. */
-export function waitForAddOn(client: RestClient, name: string, limits: WaitLimits): Promise<void> {
-  const manifest = addOns
+export async function waitForAddOn(client: RestClient, name: string, limits: WaitLimits): Promise<void> {
+  return waitForWorkloads(client, manifestWithNeeded(name, await readAddOnRecords(client)), limits);
+}
+
+/** Returns the objects of an add-on and of the one that it needs. */
+export function manifestWithNeeded(name: string, recordOf: AddOnRecords): KubeObject[] {
+  return addOns
     .filter((addOn) => addOn.name === name)
     .flatMap(withNeededAddOn)
-    .flatMap(readManifest);
-  return waitForWorkloads(client, manifest, limits);
+    .flatMap((addOn) => readChosenManifest(addOn, recordOf(addOn.name).applied?.values));
 }
 
 /**

@@ -1,5 +1,6 @@
 /** The rules and records of ACME certificates, which their controller, `wherry addon` and `wherry why` share. */
-import type { ConfigMap, Ingress } from '../index.ts';
+import type { ConfigMap } from '../types/core/config.ts';
+import type { Ingress } from '../types/networking.ts';
 
 export const ingressCertificates = {
   namespace: 'kube-system',
@@ -111,6 +112,7 @@ export function namesSecretFor({ spec }: Ingress, host: string): boolean {
 
 /** Returns the hosts of an Ingress that ask for an ACME certificate. */
 export function acmeHostsOf(ingress: Ingress): string[] {
-  if (!hasTraefikClass(ingress) || ingress.metadata.annotations?.[ingressCertificates.annotation] === 'false') return [];
+  if (!hasTraefikClass(ingress) || ingress.metadata.annotations?.[ingressCertificates.annotation] === 'false')
+    return [];
   return hostsOf(ingress).filter((host) => !namesSecretFor(ingress, host));
 }

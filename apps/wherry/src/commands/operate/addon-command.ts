@@ -10,14 +10,21 @@ import {
   UsageError,
 } from '@wherry/command-line';
 import { type AddOn, addOns, withNeededAddOn } from '../../add-ons/add-on-list.ts';
-import { readAddOnRecords, recordAddOnChoice } from '../../add-ons/add-on-record.ts';
+import { type AddOnRecords, readAddOnRecords, recordAddOnChoice } from '../../add-ons/add-on-record.ts';
 import { readGatewayProblem } from '../../add-ons/gateway/gateway-status.ts';
 import { installDefinitions, pinnedRelease } from '../../add-ons/gateway/install-definitions.ts';
+import { chooseHttps, givenHttpsFlags, httpsFlags } from '../../add-ons/https/https-flags.ts';
+import {
+  readCertificateProblems,
+  requireDnsCredentials,
+  requireHttpsArguments,
+  waitForOrders,
+} from '../../add-ons/https/https-status.ts';
 import { applyAddOn, removeAddOn } from '../../add-ons/keep-add-ons-current.ts';
-import { type ManifestValues, readManifest } from '../../add-ons/manifest.ts';
+import type { ManifestValues } from '../../add-ons/manifest.ts';
 import { prepareExport, requireUnusedExport } from '../../add-ons/shared/choose-export.ts';
 import { readExportProblem, waitForExport } from '../../add-ons/shared/export-status.ts';
-import { waitForAddOn, readWorkloadStatuses } from '../../add-ons/workload-status.ts';
+import { manifestWithNeeded, waitForAddOn, readWorkloadStatuses } from '../../add-ons/workload-status.ts';
 import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import { adminClient } from '../admin-client.ts';
 import { homeFlag } from '../flags.ts';
@@ -40,7 +47,7 @@ const listCommand = defineCommand({
     const items = await Promise.all(
       addOns.map(async (addOn) => {
         const enabled = recordOf(addOn.name).enabled ?? addOn.isDefault;
-        const status = enabled ? await describeStatus(client, addOn) : 'disabled';
+        const status = enabled ? await describeStatus(client, addOn, recordOf) : 'disabled';
         return { name: addOn.name, enabled, status, description: addOn.summary };
       }),
     );
@@ -57,12 +64,18 @@ const enableCommand = defineCommand({
 
 Fields that you have changed on its objects are kept. The command prints them.
 
+With --acme-email, the add-on "ingress" gets and renews certificates for the hosts of Ingresses. Its flags keep their
+values until you change them. The command repeats failed orders at once, and prints their errors.
+
 The add-on "gateway" also enables "ingress". If the cluster lacks the definitions of Gateway API, the command downloads
 those of the release ${pinnedRelease.version} from GitHub and verifies their checksum.
 
 The add-on "shared" needs an NFS export: yours, with --nfs-server and --path, or one that Wherry sets up on a --node.`,
   examples: `# Install the ingress controller
 wherry addon enable ingress
+
+# Serve all Ingresses over HTTPS, with certificates from Let's Encrypt
+wherry addon enable ingress --acme-email=me@example.com --redirect-http
 
 # Install Gateway API on a host without access to the Internet
 wherry addon enable gateway --definitions=standard-install.yaml
@@ -77,6 +90,7 @@ wherry addon enable shared --node=host2 --path=/mnt/data
 wherry addon enable dns --force-conflicts`,
   flags: {
     ...homeFlag,
+    ...httpsFlags,
     definitions: string(
       `For the add-on "gateway": a file with the definitions of Gateway API, or the URL of a copy of the release ${pinnedRelease.version}`,
     ),
@@ -98,6 +112,9 @@ wherry addon enable dns --force-conflicts`,
     const isShared = addOn.name === 'shared';
     if (!isShared && (flags['nfs-server'] || flags.node || flags.path))
       throw new UsageError('--nfs-server, --node and --path are only for the add-on shared');
+    const isIngress = addOn.name === 'ingress';
+    const [httpsFlag] = givenHttpsFlags(invocation);
+    if (!isIngress && httpsFlag !== undefined) throw new UsageError(`--${httpsFlag} is only for the add-on ingress`);
     await using client = await adminClient(invocation, flags.home);
     await requireApi(client);
     if (addOn.name === 'gateway') {
@@ -106,11 +123,15 @@ wherry addon enable dns --force-conflicts`,
       if (release !== undefined) out(`definitions of Gateway API ${release} installed\n`);
     }
     const warn = (message: string): void => err(`Warning: ${message}\n`);
-    const given = isShared ? { sharedExport: await prepareExport(client, addOn, flags, warn) } : {};
+    let given: ManifestValues = {};
+    if (isShared) given = { sharedExport: await prepareExport(client, addOn, flags, warn) };
+    if (isIngress) given = chooseHttps(invocation, (await readAddOnRecords(client))(addOn.name).applied?.values ?? {});
+    await requireDnsCredentials(client, given);
     const chosen = withNeededAddOn(addOn);
     for (const { name } of chosen.toReversed()) await recordAddOnChoice(client, name, true);
     // The pods of the needed add-on start last, when their roles exist. Changes of users to these pods are kept.
     for (const one of chosen) await apply(client, one, { force: force && one === addOn, err, given });
+    if (isIngress) await requireHttpsArguments(client, given);
     const limits = { timeoutMs: flags.timeout, signal: io.signal };
     if (flags.timeout > 0)
       await (isShared ? waitForExport(client, limits) : waitForAddOn(client, addOn.name, limits)).catch(
@@ -118,6 +139,7 @@ wherry addon enable dns --force-conflicts`,
           throw new CliError(`add-on ${addOn.name} is enabled, but not ready: ${error.message}`);
         },
       );
+    if (flags.timeout > 0 && given.acme !== undefined) (await waitForOrders(client, limits)).forEach(warn);
     out(`add-on ${addOn.name} enabled\n`);
   },
 });
@@ -128,8 +150,8 @@ const disableCommand = defineCommand({
   usage: 'NAME [flags]',
   description: `Delete the objects of an add-on. It stays disabled, also after "wherry up" and upgrades, until you enable it again.
 
-The definitions of Gateway API, and your routes and Gateways, are never deleted. The add-on "shared" can be disabled only
-when it has no volumes, and deletes no files.`,
+Definitions of custom resources, your routes and Gateways, and ACME certificates are never deleted. The add-on "shared"
+can be disabled only when it has no volumes, and deletes no files.`,
   flags: homeFlag,
   run: async (invocation) => {
     const { flags, err, out } = invocation;
@@ -187,11 +209,15 @@ function findAddOn(args: readonly string[]): AddOn {
 }
 
 /** Returns `ready`, or the number of ready pods with the reason why others are not. */
-async function describeStatus(client: RestClient, addOn: AddOn): Promise<string> {
+async function describeStatus(client: RestClient, addOn: AddOn, recordOf: AddOnRecords): Promise<string> {
   if (addOn.name === 'shared') return (await readExportProblem(client))?.message ?? 'ready';
-  const manifest = withNeededAddOn(addOn).flatMap(readManifest);
+  const manifest = manifestWithNeeded(addOn.name, recordOf);
   const workloads = await readWorkloadStatuses(client, manifest);
-  if (workloads.every(({ isDone }) => isDone)) return (await readGatewayProblem(client, manifest)) ?? 'ready';
+  if (workloads.every(({ isDone }) => isDone)) {
+    if (recordOf(addOn.name).applied?.values.acme !== undefined)
+      return (await readCertificateProblems(client))[0] ?? 'ready';
+    return (await readGatewayProblem(client, manifest)) ?? 'ready';
+  }
   const sum = (values: number[]): number => values.reduce((total, value) => total + value, 0);
   const counts = `${sum(workloads.map(({ ready }) => ready))}/${sum(workloads.map(({ wanted }) => wanted))} pods ready`;
   const problem = workloads.map((workload) => workload.problem).find((one) => one !== undefined);

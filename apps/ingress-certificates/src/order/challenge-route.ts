@@ -1,0 +1,82 @@
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, get, type IncomingMessage } from 'node:http';
+import { isIP } from 'node:net';
+import { configMaps, endpointSlices } from '@wherry/api';
+import { ingressCertificates } from '@wherry/api/ingress-certificates';
+import { joinHostPort, retry } from '@wherry/basics';
+import type { RestClient } from '@wherry/client';
+
+interface Listener {
+  readonly address: string;
+  readonly port: number;
+}
+
+interface ChallengeRoute extends Listener {
+  readonly host: string;
+}
+
+/** The pods of Traefik mount this key of the ConfigMap, as configuration for its file provider. */
+export const routeKey = 'challenge.yaml';
+const { namespace, name } = ingressCertificates;
+const challengePath = '/.well-known/acme-challenge/';
+const markHeader = 'x-route-check';
+/** The highest priority that Traefik accepts on every architecture. */
+const priority = 2 ** 31 - 1_001;
+const routeTimeoutMs = 120_000;
+const requestTimeoutMs = 5_000;
+
+/**
+ * Makes all pods of Traefik pass the HTTP-01 challenges of a host to this pod. The next write of the status removes the
+ * route, also after a crash. So other ACME clients in the cluster keep working.
+ */
+export async function routeChallenges(client: RestClient, route: ChallengeRoute, signal: AbortSignal): Promise<void> {
+  const router = { rule: `Host(\`${route.host}\`) && PathPrefix(\`${challengePath}\`)`, priority, service: 'acme' };
+  const servers = [{ url: `http://${joinHostPort(route.address, route.port)}` }];
+  const http = { routers: { acme: router }, services: { acme: { loadBalancer: { servers } } } };
+  const data = { [routeKey]: JSON.stringify({ http }) };
+  await client.resource(configMaps).patch(name, { data }, { type: 'merge', namespace, signal });
+  await waitForRoute(client, route, signal);
+}
+
+/** Each failed validation counts against a limit of the authority, so the route is tested first. */
+async function waitForRoute(client: RestClient, route: ChallengeRoute, signal: AbortSignal): Promise<void> {
+  const mark = randomUUID();
+  const server = createServer((_, response) => response.setHeader(markHeader, mark).end());
+  await once(server.listen(route.port, route.address), 'listening');
+  const check = async (): Promise<void> => {
+    const pods = await readTraefikPods(client, isIP(route.address), signal);
+    if (pods.length === 0) throw new Error('no pod of Traefik is ready');
+    for (const pod of pods) {
+      const { headers, statusCode } = await requestChallenge(pod, route.host);
+      if (headers[markHeader] !== mark) throw new Error(`the pod ${pod.address} answers with status ${statusCode}`);
+    }
+  };
+  try {
+    await retry(check, { timeoutMs: routeTimeoutMs, intervalMs: 500, signal });
+  } catch (cause) {
+    const message = `Traefik does not pass challenges to the pod of ${name}: ${(cause as Error).message}`;
+    throw new Error(message, { cause });
+  } finally {
+    server.close().closeAllConnections();
+  }
+}
+
+async function readTraefikPods(client: RestClient, family: number, signal: AbortSignal): Promise<Listener[]> {
+  const labelSelector = 'kubernetes.io/service-name=traefik';
+  const { items } = await client.resource(endpointSlices).list({ namespace, labelSelector, signal });
+  return items.flatMap(({ addressType, endpoints, ports }) => {
+    const port = ports?.find((one) => one.name === 'web')?.port;
+    if (addressType !== `IPv${family}` || port === undefined) return [];
+    const ready = (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
+    return ready.flatMap(({ addresses }) => addresses.map((address) => ({ address, port })));
+  });
+}
+
+function requestChallenge({ address, port }: Listener, host: string): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    const options = { host: address, port, path: `${challengePath}check`, headers: { host }, agent: false };
+    const request = get({ ...options, timeout: requestTimeoutMs }, (response) => resolve(response.destroy()));
+    request.on('timeout', () => request.destroy(new Error(`no answer through the pod ${address}`))).on('error', reject);
+  });
+}

@@ -77,7 +77,7 @@ export async function startAuthority(
   { port = 14_000, lifetimeSeconds = 90 * 86_400 } = {},
 ): Promise<Authority> {
   const path = (name: string): string => join(folder, `pebble-${port}.${name}`);
-  const ca = await createCa('pebble');
+  const ca = await createCa('pebble-ca');
   const { cert, key } = await issue(ca, { commonName: 'pebble', ipAddresses: [address], usages: ['server'] });
   const pebble = {
     listenAddress: `${address}:${port}`,

@@ -1,8 +1,14 @@
 const maxLength = 700;
 /** Values such as a TTL or a switch are no secrets, and would match parts of every message. */
 const plainSetting = /^(?:\d{1,4}|true|false|.?.?)$/;
-const repeatedParts =
-  /^unable to generate a certificate for the domains \[.*?\]: |(?:error: |resolver: )?one or more domains had a problem:(?: \[[^\s\]]+\])? |^cannot get ACME client /g;
+/** Parts of the client's errors that only repeat the name of the certificate, or the fact that it failed. */
+const noise = [
+  /^unable to generate a certificate for the domains \[.*?\]: /,
+  /^cannot get ACME client /,
+  /^(?:\w+: )?one or more domains had a problem: (?:\[[^\s\]]+\] )*/,
+  /urn:ietf:params:acme:error:/,
+  /acme: error: \d+ :: (?:POST :: \S+ :: )?/,
+];
 
 /**
  * Returns an error of Traefik's client as one line for events and the status. Some providers have their token in the
@@ -14,12 +20,9 @@ export function describeOrderError(error: string, credentials: Readonly<Record<s
     .toSorted((a, b) => b.text.length - a.text.length);
   let message = error;
   for (const { name, text } of secrets) message = message.replaceAll(text, `<${name}>`);
-  return message
-    .replace(/(https?:\/\/[^\s"?]{1,500})\?[^\s"]+/g, '$1')
-    .replace(/[\s\p{Cc}]+/gu, ' ')
-    .replace(repeatedParts, '')
-    .trim()
-    .slice(0, maxLength);
+  message = message.replace(/(https?:\/\/[^\s"?]{1,500})\?[^\s"]+/g, '$1').replace(/[\s\p{Cc}]+/gu, ' ');
+  for (const part of noise) message = message.replace(part, '');
+  return message.replaceAll(' :: ', ': ').trim().slice(0, maxLength);
 }
 
 function spellingsOf(value: string): string[] {

@@ -1,4 +1,5 @@
-# Ingress controller: Traefik. It serves the Ingresses that name the class "traefik" or no class.
+# Ingress controller: Traefik. It serves the Ingresses that name the class "traefik" or no class, and
+# Traefik's own kinds. Their definitions are in apps/wherry/src/add-ons/ingress/kind-fields.ts.
 # With the add-on "gateway", it gets further arguments and serves Gateway API too.
 apiVersion: v1
 kind: ServiceAccount
@@ -11,9 +12,9 @@ kind: ClusterRole
 metadata:
   name: system:traefik
 rules:
-  # Certificates are in Secrets, in the namespaces of their Ingresses.
+  # Certificates are in Secrets, in the namespaces of their Ingresses. ServersTransports name ConfigMaps.
   - apiGroups: ['']
-    resources: [services, secrets, nodes]
+    resources: [services, secrets, configmaps, nodes]
     verbs: [list, watch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
@@ -24,6 +25,9 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [ingresses/status]
     verbs: [update]
+  - apiGroups: [traefik.io]
+    resources: ['*']
+    verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -102,6 +106,8 @@ spec:
             - --providers.kubernetesingress=true
             - --providers.kubernetesingress.ingressendpoint.publishedservice=kube-system/traefik
             - --providers.kubernetesingress.strictprefixmatching=true
+            - --providers.kubernetescrd=true
+            - --providers.kubernetescrd.crossprovidernamespaces=kube-system
             - --global.checknewversion=false
             - --global.sendanonymoususage=false
             - --log.level=INFO
@@ -139,3 +145,104 @@ metadata:
   annotations: { ingressclass.kubernetes.io/is-default-class: 'true' }
 spec:
   controller: traefik.io/ingress-controller
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: wherry:aggregate-traefik-to-view
+  labels: { rbac.authorization.k8s.io/aggregate-to-view: 'true' }
+rules:
+  - apiGroups: [traefik.io]
+    resources:
+      - ingressroutes
+      - ingressroutetcps
+      - ingressrouteudps
+      - middlewares
+      - middlewaretcps
+      - serverstransports
+      - serverstransporttcps
+      - tlsoptions
+      - tlsstores
+      - traefikservices
+    verbs: [get, list, watch]
+---
+# The other kinds can take a whole port, or change TLS for all sites.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: wherry:aggregate-traefik-to-edit
+  labels: { rbac.authorization.k8s.io/aggregate-to-edit: 'true' }
+rules:
+  - apiGroups: [traefik.io]
+    resources: [ingressroutes, middlewares, traefikservices]
+    verbs: [create, update, patch, delete, deletecollection]
+---
+# For Ingresses, Traefik's option crossProviderNamespaces would also refuse the Middlewares of the same namespace.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: wherry-traefik-annotations
+spec:
+  matchConstraints:
+    resourceRules:
+      - { apiGroups: [networking.k8s.io], apiVersions: [v1], resources: [ingresses], operations: [CREATE, UPDATE] }
+      - { apiGroups: [''], apiVersions: [v1], resources: [services], operations: [CREATE, UPDATE] }
+  variables:
+    - name: isAdministrator
+      expression: authorizer.group('traefik.io').resource('tlsstores').check('create').allowed()
+    - name: changed
+      expression: >-
+        object.metadata.?annotations.orValue({}).filter(key, key.startsWith('traefik.ingress.kubernetes.io/') &&
+        (oldObject == null || oldObject.metadata.?annotations[?key].orValue('') != object.metadata.annotations[key]))
+    - name: foreign
+      expression: >-
+        variables.changed.filter(key, object.metadata.annotations[key].split(',').exists(name, name.contains('@') &&
+        !(name.trim().startsWith(request.namespace + '-') && name.trim().matches('^[a-z0-9.-]+@kubernetescrd$'))))
+  validations:
+    - expression: size(variables.foreign) == 0 || variables.isAdministrator
+      reason: Forbidden
+      messageExpression: >-
+        'the annotation ' + variables.foreign[0] + ' may only name objects of its namespace, as ' +
+        request.namespace + '-NAME@kubernetescrd; other references need a cluster administrator'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: wherry-traefik-annotations
+spec:
+  policyName: wherry-traefik-annotations
+  validationActions: [Deny]
+---
+# This policy also applies to users who have all rights in their namespace.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: wherry-traefik-kinds
+spec:
+  matchConstraints:
+    resourceRules:
+      - { apiGroups: [traefik.io], apiVersions: ['*'], resources: ['*'], operations: [CREATE, UPDATE] }
+  matchConditions:
+    - name: spec-changes
+      expression: oldObject == null || object.spec != oldObject.spec
+    - name: not-an-administrator
+      expression: "!authorizer.group('traefik.io').resource('tlsstores').check('create').allowed()"
+  validations:
+    - expression: object.kind != 'TLSStore' && !(object.kind == 'TLSOption' && object.metadata.name == 'default')
+      reason: Forbidden
+      message: TLSStores and the TLSOption "default" apply to all namespaces, so they need a cluster administrator
+    - expression: '!has(object.spec.forwardAuth) && !object.spec.?rateLimit.?redis.hasValue()'
+      reason: Forbidden
+      message: forwardAuth and rateLimit.redis connect Traefik to any address, so they need a cluster administrator
+    # If a Secret contains a path in place of a key, Traefik uses that file of its pod.
+    - expression: '!has(object.spec.certificatesSecrets) && !object.spec.?tls.?certificatesSecrets.hasValue()'
+      reason: Forbidden
+      message: certificatesSecrets can name the keys of Traefik itself, so it needs a cluster administrator
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: wherry-traefik-kinds
+spec:
+  policyName: wherry-traefik-kinds
+  validationActions: [Deny]

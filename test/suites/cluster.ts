@@ -56,6 +56,15 @@ export const clusterSuites: readonly Suite[] = [
     programs: ['helm', 'traefik'],
   },
   {
+    name: 'traefik-kinds',
+    level: 'all',
+    minutes: 1,
+    files: 'test/cluster/traefik-kinds/*.test.ts',
+    covers: ['apps/wherry/src/add-ons/ingress', 'deploy/addons/{ingress,gateway}.yaml'],
+    withoutRoot: true,
+    programs: ['helm', 'traefik', 'kubectl-1.36'],
+  },
+  {
     name: 'restarts',
     level: 'all',
     minutes: 8,

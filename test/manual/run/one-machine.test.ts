@@ -38,6 +38,7 @@ const pages: { page: string; includes?: PageOptions['includes'] }[] = [
   { page: 'docs/vertical-autoscaling.md' },
   { page: 'docs/monitoring.md' },
   { page: 'docs/add-ons.md' },
+  { page: 'docs/ingress.md' },
   { page: 'docs/gateway.md' },
   { page: 'docs/getting-started.md', includes: ({ section }) => section === 'Stop' },
   { page: 'docs/high-availability.md' },
@@ -53,7 +54,7 @@ afterAll(async () => {
 });
 
 test.for(pages)('the commands in $page have the documented results', async ({ page, includes }) => {
-  if (page === 'docs/add-ons.md') await loadTraefikImage();
+  if (page === 'docs/ingress.md') await loadTraefikImage();
   if (page === 'docs/gateway.md') writeFileSync('/tmp/standard-install.yaml', gatewayDefinitionsManifest());
   if (page === 'docs/monitoring.md') await loadPrometheusImage();
   // The autoscaler reads the metrics once a minute.

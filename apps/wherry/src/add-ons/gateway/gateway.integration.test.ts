@@ -19,7 +19,7 @@ import { readAddOnRecords } from '../add-on-record.ts';
 import { keepAddOnsCurrent } from '../keep-add-ons-current.ts';
 import { releaseOf } from './definition-plan.ts';
 import { pinnedRelease } from './install-definitions.ts';
-import { gateways } from './resources.ts';
+import { gatewayGroup, gateways } from './resources.ts';
 
 const inSystem = { namespace: 'kube-system' };
 const progress = new Progress(new PassThrough().resume() as unknown as NodeJS.WriteStream);
@@ -59,7 +59,7 @@ async function enableRelease(release: string, ...flags: string[]) {
 
 async function installedReleases(): Promise<string[]> {
   const { items } = await cluster.client.resource(customResourceDefinitions).list();
-  return [...new Set(items.map(releaseOf))];
+  return [...new Set(items.filter(({ spec }) => spec.group === gatewayGroup).map(releaseOf))];
 }
 
 async function hasProvider(): Promise<boolean | undefined> {

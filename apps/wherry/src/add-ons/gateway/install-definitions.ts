@@ -62,7 +62,7 @@ export async function installDefinitions(
   // A dry run first, so that a refused upgrade does not leave definitions of two releases.
   for (const change of changes) if (change.live !== undefined) await apply(client, change, { force, dryRun: true });
   for (const change of changes) await apply(client, change, { force, dryRun: false });
-  await waitUntilEstablished(client, io.signal);
+  await waitUntilEstablished(client, [...neededVersions.keys()], io.signal);
   const definition = changes.map(({ wanted }) => wanted).find(isDefinition);
   return { release: definition && releaseOf(definition), warnings: kept };
 }
@@ -119,8 +119,12 @@ async function apply(
   }
 }
 
-async function waitUntilEstablished(client: RestClient, signal: AbortSignal): Promise<void> {
-  for (const name of neededVersions.keys()) {
+export async function waitUntilEstablished(
+  client: RestClient,
+  names: readonly string[],
+  signal?: AbortSignal,
+): Promise<void> {
+  for (const name of names) {
     const isEstablished = async (): Promise<boolean> => {
       const { status } = await client.resource(customResourceDefinitions).get(name);
       return status?.conditions?.some((one) => one.type === 'Established' && one.status === 'True') ?? false;

@@ -1,5 +1,5 @@
 import { Readable, Writable } from 'node:stream';
-import type { CommandEntry } from '@wherry/command-line';
+import type { CommandEntry, Io } from '@wherry/command-line';
 import { runProgram } from '@wherry/command-line/program';
 
 export interface CommandResult {
@@ -12,6 +12,7 @@ export interface CommandHost {
   folder: string;
   env?: Record<string, string>;
   now?: () => Date;
+  lookUpHost?: Io['lookUpHost'];
   /** Interrupts the command. */
   signal?: AbortSignal;
 }
@@ -20,7 +21,7 @@ export interface CommandHost {
 export async function runInProcess(
   commands: readonly CommandEntry[],
   argv: readonly string[],
-  { folder, env, now, signal }: CommandHost,
+  { folder, env, now, signal, lookUpHost }: CommandHost,
 ): Promise<CommandResult> {
   const texts = { out: '', err: '' };
   const to = (name: 'out' | 'err') =>
@@ -36,6 +37,7 @@ export async function runInProcess(
     stderr: to('err'),
     env: { PATH: '', HOME: folder, ...env },
     cwd: folder,
+    lookUpHost,
     signal: signal ?? new AbortController().signal,
     now: now ?? (() => new Date()),
   });

@@ -24,6 +24,7 @@ const code = await runProgram(process.argv.slice(2), wherryCommands, {
   env: process.env,
   cwd: process.cwd(),
   signal: stop.signal,
+  lookUpHost: async (name: string) => (await import('node:dns/promises')).lookup(name, { all: true }),
   now: () => new Date(),
 });
 process.exitCode ??= code;

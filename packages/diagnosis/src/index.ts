@@ -10,5 +10,5 @@ export type { AccessQuestion } from './repairs/grant-access.ts';
 export { explainConnection, parseServiceAddress, type ConnectionQuestion } from './questions/connection.ts';
 export { readSnapshot, type Get, type ReadOptions } from './read-snapshot.ts';
 export type { Reason } from './reasons.ts';
-export type { Snapshot } from './snapshot.ts';
+export type { CertificateFacts, Snapshot } from './snapshot.ts';
 export { withUniqueKind } from './kinds.ts';

@@ -14,6 +14,7 @@ import { certificatesOf, gatewayGroup, gatewaysOf, servicesOf } from './gateway-
 import { clusterKinds, gatewayApi, namespacedKinds, pathOf, paths, withUniqueKind } from './kinds.ts';
 import { logOf } from './logs.ts';
 import { addressesOf, serviceOfHost } from './network/addresses.ts';
+import { type IngressProbes, readIngressFacts } from './network/ingress-facts.ts';
 import { routesOf } from './network/routes.ts';
 import { isObjectName } from './repairs/commands.ts';
 import { allContainers } from './repairs/pod-templates.ts';
@@ -26,7 +27,7 @@ import { countOf, listNames } from './wording.ts';
  */
 export type Get = (path: string, accept?: string) => Promise<unknown>;
 
-export interface ReadOptions {
+export interface ReadOptions extends IngressProbes {
   /** Default: all namespaces. */
   readonly namespace?: string | undefined;
   /** Further namespaces, such as that of the Service to which a pod connects. */
@@ -53,7 +54,7 @@ const maxLineLength = 1_000;
 
 /**
  * Lists the objects that the checks need, and then reads details about those that have problems. It reads the values of
- * a Secret only to name its keys when one is missing, and does not keep them.
+ * a Secret only to name its keys when one is missing or to check a certificate, and does not keep them.
  */
 export async function readSnapshot(get: Get, options: ReadOptions): Promise<Snapshot> {
   const { namespace, otherNamespaces = [], withRoles = false, isThorough = false, customResources = [] } = options;
@@ -77,6 +78,7 @@ export async function readSnapshot(get: Get, options: ReadOptions): Promise<Snap
     reader.readVolumes(view).then(() => (isThorough ? reader.readVolumeUsage(view) : undefined)),
     reader.readCustomObjects(customResources, namespace),
     reader.readConfiguration(view),
+    reader.readIngresses(view, options),
     reader.readAllPods(view),
     reader.readRemaining(view, namespace),
   ]);
@@ -105,6 +107,7 @@ class SnapshotReader {
       volumes: undefined as Snapshot['volumes'],
       customObjects: [] as KubeObject[],
       usedVolumes: undefined as Snapshot['usedVolumes'],
+      ingresses: undefined as Snapshot['ingresses'],
       skipped: [] as string[],
     };
   }
@@ -290,6 +293,14 @@ class SnapshotReader {
       ...withTls.map(({ metadata }) => this.list(['Secret'], metadata.namespace, onlyMetadata)),
       ...withLogin.map(({ metadata }) => this.list(['Secret'], metadata.namespace, onlyMetadata, [])),
     ]);
+  }
+
+  async readIngresses(view: ClusterView, options: ReadOptions): Promise<void> {
+    this.snapshot.ingresses = await readIngressFacts(view, {
+      ...options,
+      list: (path, selector) => this.#listAll(path, `&fieldSelector=${encodeURIComponent(selector)}`),
+      skip: (part) => void this.snapshot.skipped.push(part),
+    });
   }
 
   async readAllPods(view: ClusterView): Promise<void> {

@@ -123,6 +123,13 @@ type OwnReason =
   | 'UnreadyPeers'
   // Ingress and Gateway API
   | 'NoIngressController'
+  | 'InvalidCertificate'
+  | 'CertificateFailed'
+  | 'CertificatesNotOrdered'
+  | 'HttpsNotSetUp'
+  | 'HostConflict'
+  | 'HostNotResolved'
+  | 'HostResolvesElsewhere'
   | 'NoGatewayController'
   | 'GatewayRefused'
   | 'ListenerRefused'

@@ -1,4 +1,5 @@
 import type * as api from '@wherry/api';
+import type { AcmeRecord } from '@wherry/api/ingress-certificates';
 import type { UsedVolume } from '@wherry/api/volume-usage';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Gateway, GatewayClass, ReferenceGrant, Route } from './gateway-api.ts';
@@ -61,6 +62,7 @@ export interface Snapshot {
   readonly customObjects?: readonly KubeObject[] | undefined;
   /** The volumes of bound claims that a kubelet has measured. Only a thorough snapshot has them. */
   readonly usedVolumes?: readonly UsedVolume[] | undefined;
+  readonly ingresses?: IngressFacts | undefined;
   /** Parts that were not read because of a limit or an error, in words. */
   readonly skipped?: readonly string[];
   /** Last lines of the logs of containers, by `logKey`. */
@@ -68,6 +70,25 @@ export interface Snapshot {
   /** Resources that the user may not list, such as `nodes`. */
   readonly unreadable: readonly string[];
 }
+
+/** Details for the checks of Ingresses. A field is undefined if it was not read. */
+export interface IngressFacts {
+  /** The certificates in Secrets, by `NAMESPACE/NAME`. */
+  readonly certificates?: ReadonlyMap<string, CertificateFacts> | undefined;
+  readonly acme?: AcmeRecord | undefined;
+  /** The Deployment that orders certificates. The list is empty if it does not exist. */
+  readonly acmeDeployments?: readonly api.Deployment[] | undefined;
+  /** Events about issued certificates, for users who may not read `acme`. */
+  readonly issued?: readonly api.Event[] | undefined;
+  /** Ingresses of all namespaces. */
+  readonly all?: readonly api.Ingress[] | undefined;
+  /** The IP addresses of hosts, on the user's machine. */
+  readonly addresses?: ReadonlyMap<string, readonly string[]> | undefined;
+}
+
+export type CertificateFacts =
+  | { readonly names: readonly string[]; readonly notBefore: string; readonly notAfter: string }
+  | 'invalid';
 
 export function listKey(kind: string, namespace = ''): string {
   return `${kind}/${namespace}`;

@@ -1,5 +1,6 @@
 import type { Invocation } from '@wherry/command-line';
 import { readSnapshot, type ReadOptions, type Snapshot } from '@wherry/diagnosis';
+import { lookUpHosts, parseCertificate } from './ingress-probes.ts';
 
 /** A node that does not answer must not hold up the diagnosis. */
 const nodeTimeoutMs = 10_000;
@@ -28,5 +29,5 @@ export async function readCluster(
     const text = response.body.toString('utf8');
     return response.headers['content-type']?.includes('json') ? JSON.parse(text) : text;
   };
-  return readSnapshot(get, { ...options, nowMs });
+  return readSnapshot(get, { ...options, nowMs, parseCertificate, lookUpHosts: (names) => lookUpHosts(io, names) });
 }

@@ -10,6 +10,9 @@ import {
   replaceCommand,
 } from '../repairs/commands.ts';
 import { listNames, namesOf, similarName, suggestion, titleOf } from '../wording.ts';
+import { checkHostAddresses, checkHostConflicts } from './ingress-hosts.ts';
+import { checkOrders } from './ingress-orders.ts';
+import { checkSecretContents } from './ingress-secrets.ts';
 
 /** A controller for certificates may create the Secret, and a controller without a class may claim the Ingress. */
 const setUpMs = 120_000;
@@ -24,6 +27,10 @@ export function* checkIngresses(view: ClusterView): Iterable<Observation> {
     }
     yield* checkClass(view, ingress);
     yield* checkCertificates(view, ingress);
+    yield* checkSecretContents(view, ingress);
+    yield* checkOrders(view, ingress);
+    yield* checkHostConflicts(view, ingress);
+    yield* checkHostAddresses(view, ingress);
     yield* checkPasswords(view, ingress);
   }
 }

@@ -13,6 +13,13 @@ type FirstWord<Name extends string> = Name extends `${infer Word} ${string}` ? W
 const repairTests: Record<Reason, string> = {
   ...testedIn('../every-workload.test.ts', podFaults),
   ...testedIn('faults.test.ts', { ...objectFaults, ...hostFaults, ...gatewayFaults }),
+  InvalidCertificate: '../ingresses.integration.test.ts',
+  CertificateFailed: '../ingresses.integration.test.ts',
+  CertificatesNotOrdered: '../ingresses.integration.test.ts',
+  HttpsNotSetUp: '../ingresses.integration.test.ts',
+  HostConflict: '../ingresses.integration.test.ts',
+  HostNotResolved: '../ingresses.integration.test.ts',
+  HostResolvesElsewhere: '../ingresses.integration.test.ts',
   NoMetricsServer: '../real/add-ons.test.ts',
   VolumeOverRequest: '../real/volume-usage.test.ts',
   VolumeAlmostFull: '../real/volume-usage.test.ts',

@@ -8,6 +8,7 @@ import {
 } from '../../checks/cis/benchmark.ts';
 import { gatherCisFacts } from '../../checks/cis/gather-cis.ts';
 import { checkBackups } from '../../checks/cluster/check-backups.ts';
+import { checkAcme } from '../../checks/cluster/check-acme.ts';
 import { checkMembership } from '../../checks/cluster/check-membership.ts';
 import { checkSharedVolumes, missingNfsPrograms } from '../../checks/cluster/check-shared-volumes.ts';
 import { gatherClocks } from '../../checks/cluster/gather-clocks.ts';
@@ -151,7 +152,8 @@ function hostOrDefaults(
 async function checkAsMember(paths: ClusterPaths, isRecordReadable: boolean): Promise<Finding[]> {
   const host = isRecordReadable && process.getuid?.() === 0 ? findCompleteHost(paths) : undefined;
   if (host === undefined) return [];
-  return (await Promise.all([checkMembership(paths, host, new Date()), checkSharedVolumes(paths, host)])).flat();
+  const checks = [checkMembership(paths, host, new Date()), checkSharedVolumes(paths, host), checkAcme(paths)];
+  return (await Promise.all(checks)).flat();
 }
 
 async function checkClocks(paths: ClusterPaths): Promise<Finding[]> {

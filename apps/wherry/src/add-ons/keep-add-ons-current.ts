@@ -3,6 +3,7 @@ import { Progress } from '../host/progress.ts';
 import { type AddOn, addOns } from './add-on-list.ts';
 import { type AddOnRecord, readAddOnRecords, recordAppliedAddOn } from './add-on-record.ts';
 import { readMissingVersions } from './gateway/install-definitions.ts';
+import { installTraefikKinds } from './ingress/install-kinds.ts';
 import { wherryAppsOf, type ManifestValues, renderManifest, readChosenManifest } from './manifest.ts';
 import { releaseUserObjects } from './release-user-objects.ts';
 import { manifestAndRecordedObjects, deleteAddOnObjects, updateAddOn } from './update-add-on.ts';
@@ -113,6 +114,7 @@ export async function applyAddOn(
   // Without a record, the next call still recognizes the objects of an earlier version.
   const isUnfinished = outcome.failed && record.applied === undefined;
   if (!isUnfinished) await recordIfChanged(client, addOn, record, { values, objects });
+  if (addOn.name === 'ingress' && objects.length > 0) await installTraefikKinds(client);
   return outcome;
 }
 

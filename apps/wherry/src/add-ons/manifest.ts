@@ -29,6 +29,7 @@ export interface ManifestValues extends HttpsValues {
 const appImage = /^wherry\/([\w-]+):1$/;
 const gatewayProviderArgs = [
   '--providers.kubernetesgateway=true',
+  '--providers.kubernetesgateway.crossprovidernamespaces=kube-system',
   '--providers.kubernetesgateway.statusaddress.service.namespace=kube-system',
   '--providers.kubernetesgateway.statusaddress.service.name=traefik',
 ];

@@ -77,6 +77,53 @@ subjects:
     name: ingress-certificates
     namespace: kube-system
 ---
+# The program keeps copies of the certificates here, and an Ingress that gives them to Traefik.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: wherry-certificates
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: ingress-certificates
+  namespace: wherry-certificates
+rules:
+  - apiGroups: ['']
+    resources: [secrets]
+    verbs: [list, watch, create, patch, delete]
+  - apiGroups: [networking.k8s.io]
+    resources: [ingresses]
+    verbs: [create, patch]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [create, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: ingress-certificates
+  namespace: wherry-certificates
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: ingress-certificates
+subjects:
+  - kind: ServiceAccount
+    name: ingress-certificates
+    namespace: kube-system
+---
+# The pod that places an order makes itself the endpoint.
+apiVersion: v1
+kind: Service
+metadata:
+  name: ingress-certificates
+  namespace: wherry-certificates
+spec:
+  clusterIP: None
+  ports:
+    - { name: challenges, port: 8000 }
+---
 # "wherry addon enable" writes the key "settings", and the program writes the others.
 apiVersion: v1
 kind: ConfigMap
@@ -105,6 +152,8 @@ spec:
     resourceRules:
       - { apiGroups: [networking.k8s.io], apiVersions: [v1], resources: [ingresses], operations: [CREATE, UPDATE], scope: '*' }
   matchConditions:
+    - name: not-a-challenge
+      expression: request.namespace != 'wherry-certificates'
     - name: served-by-traefik
       expression: >-
         object.spec.?ingressClassName.or(object.metadata.?annotations[?'kubernetes.io/ingress.class']).orValue('') in ['', 'traefik']

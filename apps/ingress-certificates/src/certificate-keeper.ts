@@ -13,6 +13,7 @@ import { type AcmeState, decodeSecret, encodeSecret } from './core/secret-format
 import type { Site } from './core/sites.ts';
 import type { OrderResult, PlaceOrder } from './order/traefik-client.ts';
 import { readRecords, type Records, variablesOf, writeProblem, writeSecret, writeStatus } from './records.ts';
+import { serveCertificates } from './serve-certificates.ts';
 
 export interface KeeperOptions extends Pick<DaemonContext<object>, 'log'> {
   readonly client: RestClient;
@@ -30,7 +31,7 @@ const credentialsSecret = `Secret ${namespace}/${credentialsName}`;
 /** Events expire after an hour. This is also the longest sleep, in case the clock jumps. */
 const repeatEventsMs = 25 * 60_000;
 
-/** Orders one certificate at a time, and keeps the Secret that Traefik serves. */
+/** Orders one certificate at a time, and gives the results to Traefik. */
 export class CertificateKeeper {
   readonly #options: KeeperOptions;
   readonly #clock: Clock;
@@ -60,7 +61,7 @@ export class CertificateKeeper {
     const { settings, secret } = records;
     const { accounts, certificates } = withOrder(decodeSecret(secret?.data), this.#unsaved);
     const nowMs = this.#clock.epochMs();
-    const { served, kept, status, next, wakeAtMs } = planCertificates({
+    const plan = planCertificates({
       settings,
       status: records.status,
       credentialsVersion: records.credentials?.metadata.resourceVersion,
@@ -68,8 +69,10 @@ export class CertificateKeeper {
       stored: certificates,
       nowMs,
     });
-    await writeSecret(client, secret, encodeSecret({ accounts, certificates: kept }, served));
+    const { kept, status, next, wakeAtMs } = plan;
+    await writeSecret(client, secret, encodeSecret({ accounts, certificates: kept }));
     this.#unsaved = undefined;
+    await serveCertificates(client, plan);
     // An attempt is recorded before it begins, so that a pod that keeps crashing meets no rate limit.
     await writeStatus(client, next === undefined ? status : withAttempt(status, next, nowMs));
     this.#reportFailures(sites, settings, status);

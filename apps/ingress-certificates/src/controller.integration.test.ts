@@ -9,7 +9,7 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { runController } from './controller.ts';
 import type { PlaceOrder } from './order/traefik-client.ts';
 
-const { namespace, name, credentialsName } = ingressCertificates;
+const { namespace, servingNamespace, name, credentialsName } = ingressCertificates;
 const manifest = `${import.meta.dirname}/../../../deploy/addons/ingress-certificates.yaml`;
 const merge = { type: 'merge', namespace } as const;
 /** The date stands still, so the pause after an attempt never ends. */
@@ -34,10 +34,16 @@ const clientOf = (user: string) => new RestClient({ ...cluster.config, impersona
 const record = async () => acmeRecordOf(await cluster.client.resource(configMaps).get(name, { namespace }));
 const secretData = async () => (await cluster.client.resource(secrets).get(name, { namespace })).data!;
 const orderedNames = () => placeOrder.mock.calls.map(([order]) => order.name);
-const expectServed = (host: string) =>
-  eventually(async () => expect(atob((await secretData())['certificates.yaml']!)).toContain(`for ${host}`));
+const expectServed = (host: string) => eventually(async () => expect(await servedChains()).toContain(`for ${host}`));
 const applySecret = (one: string, content: object) =>
   cluster.apply({ apiVersion: 'v1', kind: 'Secret', metadata: { name: one, namespace }, ...content });
+
+async function servedChains() {
+  const { spec } = await cluster.client.resource(ingresses).get(name, { namespace: servingNamespace });
+  const { items } = await cluster.client.resource(secrets).list({ namespace: servingNamespace });
+  expect(spec.tls?.map(({ secretName }) => secretName).toSorted()).toEqual(items.map(({ metadata }) => metadata.name));
+  return items.map(({ data }) => atob(data!['tls.crt']!));
+}
 
 function configure(more = {}) {
   const settings = JSON.stringify({ email: 'me@example.com', server: 'https://ca.test', requestedAt: '', ...more });
@@ -77,6 +83,20 @@ test('after a restart, the account is used again, and no finished or interrupted
   await expectServed('z.test');
   expect(orderedNames()).toEqual(['a.test', 'interrupted.test', 'z.test']);
   expect(placeOrder.mock.lastCall?.[0].account).toBe('registered');
+});
+
+test('a certificate is served as long as its host exists, even if the state is deleted', async () => {
+  await using _ = startController();
+  await addSite('a.test');
+  await expectServed('a.test');
+  placeOrder.mockResolvedValueOnce({ error: 'away' });
+  await eventually(async () => expect((await record()).status?.certificates[0]?.notAfter).toBeDefined());
+  await cluster.client.resource(secrets).delete(name, { namespace });
+  await eventually(async () => expect((await record()).status?.certificates[0]?.error).toBe('away'));
+  expect(await servedChains()).toEqual(['for a.test']);
+  await addSite('b.test');
+  await cluster.client.resource(ingresses).delete('a.test', { namespace: 'default' });
+  await eventually(async () => expect(await servedChains()).toEqual(['for b.test']));
 });
 
 test('a certificate that cannot be stored at first is not ordered again', async () => {

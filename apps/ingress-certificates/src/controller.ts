@@ -6,7 +6,7 @@ import { customResource, EventRecorder, Informer, type RestClient, runWorkers, W
 import { CertificateKeeper, type KeeperOptions } from './certificate-keeper.ts';
 import { asIngress, type IngressRoute, namespacesByHost, sitesOf } from './core/sites.ts';
 
-const { namespace, name, credentialsName } = ingressCertificates;
+const { namespace, servingNamespace, name, credentialsName } = ingressCertificates;
 const hostsName = 'ingress-hosts';
 const routeResource = customResource<IngressRoute>({
   group: 'traefik.io',
@@ -37,6 +37,7 @@ export async function runController(options: Omit<KeeperOptions, 'events'>, sign
     new Informer(client, configMaps, named(name)),
     new Informer(client, secrets, named(name)),
     new Informer(client, secrets, named(credentialsName)),
+    new Informer(client, secrets, { namespace: servingNamespace, onError }),
   ];
   for (const informer of informers) informer.addHandler({ onAdd: wake, onUpdate: wake, onDelete: wake });
 
@@ -45,7 +46,8 @@ export async function runController(options: Omit<KeeperOptions, 'events'>, sign
   });
   const keeper = new CertificateKeeper({ ...options, events });
   const reconcile = (task: string) => {
-    const all = [...ingresses.store.list(), ...routes.store.list().map(asIngress)];
+    const ofUsers = ingresses.store.list().filter(({ metadata }) => metadata.namespace !== servingNamespace);
+    const all = [...ofUsers, ...routes.store.list().map(asIngress)];
     return task === 'hosts' ? recordHosts(client, all, signal) : keeper.reconcile(sitesOf(all), signal);
   };
   const work = async (): Promise<void> => {

@@ -8,7 +8,6 @@ import {
 } from '@wherry/api/ingress-certificates';
 import { isNotFound } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
-import { routeKey } from './order/challenge-route.ts';
 
 const { namespace, name, credentialsName } = ingressCertificates;
 
@@ -47,9 +46,9 @@ export async function writeSecret(
   await client.resource(secrets).patch(name, { apiVersion: 'v1', kind: 'Secret', metadata, data }, options);
 }
 
-/** Also removes the last problem, and the route of the last order. */
+/** Also removes the last problem. */
 export async function writeStatus(client: RestClient, status: AcmeStatus): Promise<void> {
-  const data = { status: JSON.stringify(status, undefined, 2), problem: null, [routeKey]: null };
+  const data = { status: JSON.stringify(status, undefined, 2), problem: null };
   await client.resource(configMaps).patch(name, { data }, { type: 'merge', namespace });
 }
 

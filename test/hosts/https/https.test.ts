@@ -110,7 +110,9 @@ test('a refused name, and one that resolves elsewhere, are explained and stop no
   await expectEvent('refused', 'rejectedIdentifier');
   await expectEvent('elsewhere', 'connection refused');
   serials['later'] = await eventually(() => visit('later'), slowMs);
-  console.log(await kubectl('events'), await plane.wherry(['why', 'ingress/elsewhere']));
+  const { stdout } = await plane.wherry(['why', 'ingress/elsewhere']);
+  console.log(stdout, await plane.wherry(['why', '-A']), await plane.wherry(['doctor']));
+  expect(stdout).toContain(`resolves to ${hosts.outside.address}`);
   expect(await plane.wherryOk(['addon', 'list'])).toContain('no certificate for ');
   await kubectl('delete ingress refused elsewhere');
 });
@@ -162,7 +164,7 @@ test('a restore brings back the same certificates', () =>
     await kubectl('delete node host2');
     await plane.wherryOk(['backup', backup]);
     await plane.wherryOk(['reset', '--force']);
-    await plane.wherryOk(['restore', backup]);
+    await plane.wherryOk(['restore', backup, `--container-runtime=${plane.runtimeEndpoint}`]);
   }));
 
 test('sites keep their certificates while the authority is away', async () => {

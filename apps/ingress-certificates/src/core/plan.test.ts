@@ -75,7 +75,7 @@ test('a flood of hosts displaces no certificate, and the records stay below the 
   const { served, kept, status, next } = plan({ stored, hosts: [...names('new', 10_000), ...names('old', 100)] });
   expect({ served, next }).toEqual({ served: stored.slice(0, 100), next: undefined });
   expect(status.certificates[100]?.error).toContain('at most 100 certificates');
-  const data = encodeSecret({ accounts: {}, certificates: kept }, served);
+  const data = encodeSecret({ accounts: {}, certificates: kept });
   expect(Object.values(data).map(atob).join('').length).toBeLessThan(1 << 20);
   expect(JSON.stringify(status).length).toBeLessThan(1 << 18);
 });

@@ -12,24 +12,16 @@ export interface AcmeState {
 const formatVersion = 1;
 /** The state is compressed, because all chains repeat the certificates of the authority. */
 const stateKey = 'state.json.gz';
-/** The pods of Traefik mount this key, as configuration for its file provider. */
-const servedKey = 'certificates.yaml';
 const maxStateBytes = 8 << 20;
 const secret = `Secret ${ingressCertificates.namespace}/${ingressCertificates.name}`;
 
-export function encodeSecret(state: AcmeState, served: readonly Certificate[]): Record<string, string> {
-  const certificates = served.map(({ chain, key }) => ({ certFile: chain, keyFile: key }));
-  // Traefik rejects empty sections.
-  const configuration = served.length === 0 ? {} : { tls: { certificates } };
-  return {
-    [stateKey]: gzipSync(JSON.stringify({ version: formatVersion, ...state })).toString('base64'),
-    [servedKey]: Buffer.from(JSON.stringify(configuration)).toString('base64'),
-  };
+export function encodeSecret(state: AcmeState): Record<string, string> {
+  return { [stateKey]: gzipSync(JSON.stringify({ version: formatVersion, ...state })).toString('base64') };
 }
 
 /**
  * @param data undefined if the Secret does not exist
- * @throws {Error} if the Secret is damaged or too new. It must not be overwritten then, because Traefik still serves it.
+ * @throws {Error} if the Secret is damaged or too new
  */
 export function decodeSecret(data: Readonly<Record<string, string>> | undefined): AcmeState {
   if (data === undefined) return { accounts: {}, certificates: [] };

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, get, type IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
-import { configMaps, endpointSlices } from '@wherry/api';
+import { endpointSlices, ingresses } from '@wherry/api';
 import { ingressCertificates } from '@wherry/api/ingress-certificates';
 import { joinHostPort, retry } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
@@ -16,26 +16,30 @@ interface ChallengeRoute extends Listener {
   readonly host: string;
 }
 
-/** The pods of Traefik mount this key of the ConfigMap, as configuration for its file provider. */
-export const routeKey = 'challenge.yaml';
-const { namespace, name } = ingressCertificates;
+const { namespace, servingNamespace, name } = ingressCertificates;
 const challengePath = '/.well-known/acme-challenge/';
 const markHeader = 'x-route-check';
-/** The highest priority that Traefik accepts on every architecture. */
-const priority = 2 ** 31 - 1_001;
 const routeTimeoutMs = 120_000;
 const requestTimeoutMs = 5_000;
 
 /**
- * Makes all pods of Traefik pass the HTTP-01 challenges of a host to this pod. The next write of the status removes the
+ * Makes all pods of Traefik pass the HTTP-01 challenges of a host to this pod. serveCertificates() removes the
  * route, also after a crash. So other ACME clients in the cluster keep working.
  */
 export async function routeChallenges(client: RestClient, route: ChallengeRoute, signal: AbortSignal): Promise<void> {
-  const router = { rule: `Host(\`${route.host}\`) && PathPrefix(\`${challengePath}\`)`, priority, service: 'acme' };
-  const servers = [{ url: `http://${joinHostPort(route.address, route.port)}` }];
-  const http = { routers: { acme: router }, services: { acme: { loadBalancer: { servers } } } };
-  const data = { [routeKey]: JSON.stringify({ http }) };
-  await client.resource(configMaps).patch(name, { data }, { type: 'merge', namespace, signal });
+  const slice = {
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata: { name, labels: { 'kubernetes.io/service-name': name } },
+    addressType: `IPv${isIP(route.address)}`,
+    endpoints: [{ addresses: [route.address], conditions: { ready: true, serving: true } }],
+    ports: [{ name: 'challenges', port: route.port }],
+  };
+  const backend = { service: { name, port: { name: 'challenges' } } };
+  const rules = [{ host: route.host, http: { paths: [{ path: challengePath, pathType: 'Prefix', backend }] } }];
+  const options = { namespace: servingNamespace, fieldManager: name, signal };
+  await client.resource(endpointSlices).patch(name, slice, { ...options, type: 'apply', force: true });
+  await client.resource(ingresses).patch(name, { spec: { rules } }, { ...options, type: 'merge' });
   await waitForRoute(client, route, signal);
 }
 

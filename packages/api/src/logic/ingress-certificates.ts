@@ -6,6 +6,8 @@ export const ingressCertificates = {
   namespace: 'kube-system',
   /** Name of the Deployment, of the Secret with the certificates, and of the ConfigMap with `settings` and `status`. */
   name: 'ingress-certificates',
+  /** Has copies of the certificates for Traefik, and the route for challenges. */
+  servingNamespace: 'wherry-certificates',
   /** The owner's Secret with the variables of the DNS provider. */
   credentialsName: 'acme-dns-credentials',
   /** With the value "false", the hosts of an object get no certificates. */

@@ -9,7 +9,7 @@ import { poll } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { CliError, isStatusReason } from '@wherry/command-line';
 import type { HttpsValues } from './https-flags.ts';
-import { httpsArguments } from './https-manifest.ts';
+import { redirectArgs } from './https-manifest.ts';
 
 const { namespace, name, credentialsName } = ingressCertificates;
 const pollMs = 500;
@@ -26,10 +26,10 @@ export async function requireDnsCredentials(client: RestClient, { acme }: HttpsV
 }
 
 /** The arguments are one field. If the owner has changed one of them, the add-on cannot add its own. */
-export async function requireHttpsArguments(client: RestClient, values: HttpsValues): Promise<void> {
+export async function requireRedirect(client: RestClient): Promise<void> {
   const { spec } = await client.resource(deployments).get('traefik', { namespace });
   const args = spec.template.spec.containers.flatMap((container) => container.args ?? []);
-  const missing = httpsArguments(values).filter((one) => !args.includes(one));
+  const missing = redirectArgs.filter((one) => !args.includes(one));
   if (missing.length === 0) return;
   throw new CliError(
     `you have changed the arguments of Deployment ${namespace}/traefik; add ${missing.join(' ')} to them, or undo your changes with --force-conflicts`,

@@ -89,8 +89,8 @@ test('the command names the arguments that a changed Traefik lacks', async () =>
   };
   await enable();
   await addArgument('--accesslog=true');
-  const { code, err } = await enable(email);
+  const { code, err } = await enable('--redirect-http');
   expect(code).toBe(1);
-  await addArgument(/add (\S+) to them/.exec(err)?.[1]);
+  for (const argument of /add (.+) to them/.exec(err)![1]!.split(' ')) await addArgument(argument);
   expect(await enable()).toMatchObject({ code: 0 });
 });

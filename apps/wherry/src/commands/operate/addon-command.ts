@@ -17,7 +17,7 @@ import { chooseHttps, givenHttpsFlags, httpsFlags } from '../../add-ons/https/ht
 import {
   readCertificateProblems,
   requireDnsCredentials,
-  requireHttpsArguments,
+  requireRedirect,
   waitForOrders,
 } from '../../add-ons/https/https-status.ts';
 import { applyAddOn, removeAddOn } from '../../add-ons/keep-add-ons-current.ts';
@@ -131,7 +131,7 @@ wherry addon enable dns --force-conflicts`,
     for (const { name } of chosen.toReversed()) await recordAddOnChoice(client, name, true);
     // The pods of the needed add-on start last, when their roles exist. Changes of users to these pods are kept.
     for (const one of chosen) await apply(client, one, { force: force && one === addOn, err, given });
-    if (isIngress) await requireHttpsArguments(client, given);
+    if (given.redirectsHttp === true) await requireRedirect(client);
     const limits = { timeoutMs: flags.timeout, signal: io.signal };
     if (flags.timeout > 0)
       await (isShared ? waitForExport(client, limits) : waitForAddOn(client, addOn.name, limits)).catch(

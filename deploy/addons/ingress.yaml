@@ -237,7 +237,7 @@ spec:
     # If a Secret contains a path in place of a key, Traefik uses that file of its pod.
     - expression: '!has(object.spec.certificatesSecrets) && !object.spec.?tls.?certificatesSecrets.hasValue()'
       reason: Forbidden
-      message: certificatesSecrets can name the keys of Traefik itself, so it needs a cluster administrator
+      message: certificatesSecrets can name files of Traefik's pod, so it needs a cluster administrator
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -185,6 +185,23 @@ test('the reason is named if no certificates are ordered at all', async () => {
   await expectObstacle('invalid JSON in status');
 });
 
+test('the objects through which the add-on serves certificates and challenges have no problems', async () => {
+  const namespace = 'wherry-certificates';
+  await enableAcme();
+  await setOrder({ error: 'refused' });
+  for (const spec of [{ rules: [{}] }, {}]) {
+    const own = ingress('ingress-certificates', 8000, '/.well-known/acme-challenge/', {
+      ingressClassName: 'traefik',
+      ...spec,
+    });
+    await commands.apply(namespace, [own]);
+    await setStatus(namespace, 'ingress/ingress-certificates', { loadBalancer: { ingress: [{ ip }] } });
+    const report = await commands.report('shop', ['-A']);
+    expect(report.findings).toContainEqual(expect.objectContaining({ reason: 'CertificateFailed' }));
+    expect(JSON.stringify(report)).not.toContain(namespace);
+  }
+});
+
 test('the user of a namespace learns of a failure from events, until the certificate is issued', async () => {
   const involvedObject = { kind: 'Ingress', namespace: 'shop', name: 'web' };
   const report = (type: string, reason: string, message: string | undefined) =>

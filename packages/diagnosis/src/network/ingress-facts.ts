@@ -39,7 +39,9 @@ const maxLookups = 30;
 export async function readIngressFacts(view: ClusterView, source: Source): Promise<IngressFacts> {
   const { objects = [] } = source;
   const asked = objects.filter(({ kind }) => kind === 'Ingress') as Ingress[];
-  const ingresses = objects.every(({ kind }) => kind === 'Namespace') ? view.list('Ingress') : asked;
+  const examined = objects.every(({ kind }) => kind === 'Namespace') ? view.list('Ingress') : asked;
+  // The add-on's own Ingress only passes certificates and challenges to Traefik.
+  const ingresses = examined.filter(({ metadata }) => metadata.namespace !== ingressCertificates.servingNamespace);
   if (ingresses.length === 0) return {};
   const [certificates, acme, all, addresses] = await Promise.all([
     readCertificates(ingresses, source),

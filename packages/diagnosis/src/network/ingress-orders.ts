@@ -27,6 +27,7 @@ interface Site {
 
 /** Checks the certificates that the add-on `ingress` orders by ACME. */
 export function* checkOrders(view: ClusterView, ingress: Ingress): Iterable<Fault> {
+  if (ingress.metadata.namespace === ingressCertificates.servingNamespace) return;
   const acme = view.snapshot.ingresses?.acme;
   const withSecret = hostsWithSecret(view, ingress.metadata.namespace);
   for (const host of acmeHostsOf(ingress).filter((one) => !withSecret.has(one))) {

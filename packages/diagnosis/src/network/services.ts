@@ -1,4 +1,5 @@
 import type { Container, Deployment, Endpoint, EndpointSlice, Pod, Probe, Service, ServicePort } from '@wherry/api';
+import { ingressCertificates } from '@wherry/api/ingress-certificates';
 import { isPodActive, isPodReady } from '@wherry/api/pod-logic';
 import { formatLabels, matchesEqualitySelector, type KubeObject, type Labels } from '@wherry/apimachinery';
 import { humanDuration } from '@wherry/basics/duration';
@@ -266,6 +267,8 @@ function* checkWithoutSelector(view: ClusterView, service: Service): Iterable<Fa
   const { name, namespace } = service.metadata;
   if (service.spec.type === 'ExternalName' || !view.hasList('EndpointSlice', namespace) || name === 'kubernetes')
     return;
+  // The Service for ACME challenges needs an endpoint only during an order.
+  if (namespace === ingressCertificates.servingNamespace) return;
   if (endpointsOf(view, service).length === 0)
     yield noteOn(
       service,

@@ -10,6 +10,7 @@ import { isRemovedUser } from './access/authentication/removed-users.ts';
 import { createAuthorization } from './access/authorization/authorization.ts';
 import type { AuthorizerLink } from './access/authorization/authorizer-chain.ts';
 import type { Access } from './access/external/open-access.ts';
+import { AdmissionDurations } from './admission/durations.ts';
 import type { ServerRegistry } from './admission/plugin.ts';
 import { selectAdmissionPlugins } from './admission/plugins.ts';
 import { createStorageEncoding } from './cache/entry.ts';
@@ -139,6 +140,7 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
     hub,
     served,
     admission: selectAdmissionPlugins(options),
+    admissionDurations: new AdmissionDurations(),
     eventLeases,
     retries: new WriteRetries(),
     capacity: options.capacity && new Capacity(options.capacity, options.storage, () => hub.memoryBytes, options.log),

@@ -60,7 +60,7 @@ export function createRequestHandlers(given: RequestHandlerOptions): RequestHand
     simulatedLogsPort: options.simulatedLogsPort,
     stopping,
     auditor: options.auditor,
-    answered: (seen, code, auditId) => requestLog.upgraded(seen, code, auditId),
+    requestLog,
   });
   const subresources = createSubresources(streaming.handlers);
   const aggregator = new Aggregator({
@@ -168,6 +168,7 @@ export function gaugeSources(registry: ServerRegistry, { inFlight, flowControl }
   return {
     inFlight,
     certificateLifetimes: registry.authenticator.certificateLifetimes,
+    admission: registry.admissionDurations,
     levels: () => flowControl.levels(),
     *watchers() {
       for (const { resource, cache } of registry.served.values()) {
@@ -176,10 +177,9 @@ export function gaugeSources(registry: ServerRegistry, { inFlight, flowControl }
     },
     *objects() {
       for (const { resource, cache } of registry.served.values()) {
-        yield {
-          resource: resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`,
-          count: cache.size,
-        };
+        // The Events of events.k8s.io are those of the core group.
+        if (resource.stored === false || resource.group === 'events.k8s.io') continue;
+        yield { group: resource.group, resource: resource.plural, count: cache.size };
       }
     },
   };

@@ -14,7 +14,7 @@ import { detectUsableMemory } from './storage/capacity/usable-memory.ts';
 import { openEncryption } from './storage/encryption/open-encryption.ts';
 import { addEtcdChecks } from './storage/external-etcd.ts';
 import { addStoreChecks, LeaderWatch, waitForLeader } from './storage/leader-watch.ts';
-import { addStoreMetrics } from './storage/metrics.ts';
+import { addStorageSizeMetric, addStoreMetrics } from './storage/metrics.ts';
 import { openStorage } from './storage/open.ts';
 import { openStoreIdentity } from './storage/store-identity.ts';
 
@@ -32,6 +32,7 @@ export async function runApiserver(context: ApiserverContext, start: Start = sta
   await using auditor = await openAuditor(flags, log, metrics);
   await using store = await openStorage(flags, log, metrics, signal);
   const { member, failed } = store;
+  addStorageSizeMetric(metrics, store.sizeBytes, log);
   using leaders = member && new LeaderWatch(member);
   if (member && leaders) {
     addStoreChecks(health, member);

@@ -35,7 +35,8 @@ runDaemon({
     const names = wanted().map(({ name }) => name);
     const observeQueue = addControllerChecks(context.health, names, queueMetrics(metrics));
     await using _server = await serveHealthAndMetrics(context, client);
-    const open = (until: AbortSignal) => openControllers({ client, controllers: wanted(), log, observeQueue }, until);
+    const open = (until: AbortSignal) =>
+      openControllers({ client, controllers: wanted(), log, observeQueue, metrics }, until);
     const { manifestsDir: folder, manifestsKubeconfig: kubeconfig, manifestsSyncPeriod: syncPeriodMs } = options;
     const manifests =
       folder && kubeconfig ? new ManifestsController({ folder, kubeconfig, client, log, syncPeriodMs }) : undefined;

@@ -3,6 +3,7 @@ import { customResourceDefinitions, resources, type CustomResourceDefinition, ty
 import { pause } from '@wherry/basics';
 import { EventRecorder, systemClock, type Clock, type QueueObserver, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
+import { Registry } from '@wherry/daemon/metrics';
 import type { Controller, LiveReader } from './runner/controller.ts';
 import { StepError } from './runner/execute.ts';
 import { Informers } from './runner/informers.ts';
@@ -15,6 +16,8 @@ export interface ControllersOptions {
   readonly controllers: readonly Controller[];
   readonly log: Logger;
   readonly observeQueue?: ((controller: string) => QueueObserver) | undefined;
+  /** Has the controllers' own metrics while their caches are open. */
+  readonly metrics?: Registry | undefined;
   /** The clock for timers and timestamps. Defaults to the clock of the system. */
   readonly clock?: Clock | undefined;
 }
@@ -51,6 +54,7 @@ export function openControllers(options: ControllersOptions, signal: AbortSignal
     onError: (resource, error, delayMs) => log.warn({ resource, err: error, delayMs }, 'cannot list or watch'),
   });
   const recorders = new Recorders(client, log, options.clock);
+  const metrics = options.metrics && new Registry();
   const runners = options.controllers.map(
     (controller) =>
       new ControllerRunner(controller, {
@@ -61,10 +65,12 @@ export function openControllers(options: ControllersOptions, signal: AbortSignal
         say: (component, { about, type, reason, message }) =>
           recorders.of(component).event(about, type, reason, message),
         observeQueue: options.observeQueue,
+        metrics,
         onError: (controller, key, error) => logFailure(log, controller, key, error),
         clock,
       }),
   );
+  if (metrics && options.metrics) publishMetrics(metrics, options.metrics, signal);
   const synced = Promise.withResolvers<void>();
   const watching = watchInputs(live, runners, informers, log, signal, synced.resolve);
   // A run also rejects with this error, but there may be none.
@@ -83,6 +89,14 @@ export function openControllers(options: ControllersOptions, signal: AbortSignal
     if (signal.aborted) await watching;
     await recorders.flush();
   };
+}
+
+/** Adds metrics to the daemon's registry until the signal aborts. A former leader must not report its old caches. */
+function publishMetrics(own: Registry, daemon: Registry, signal: AbortSignal): void {
+  if (signal.aborted) return;
+  const names = own.getMetricsAsArray().map(({ name }) => name);
+  for (const name of names) daemon.registerMetric(own.getSingleMetric(name)!);
+  signal.addEventListener('abort', () => names.forEach((name) => daemon.removeSingleMetric(name)));
 }
 
 /** Runs the informers and the discovery until the signal aborts. */

@@ -33,6 +33,8 @@ const catchUpRetryMs = 2_000;
 
 export interface SchedulerInformers {
   readonly hasSynced: boolean;
+  /** Returns all pods that have not ended, including those of other schedulers. */
+  pods(): Pod[];
   run(signal: AbortSignal): Promise<void>;
   waitForSync(signal: AbortSignal): Promise<void>;
   /** Waits for the bindings of the last leader. The watch of a standby can be far behind, as after a lost connection. */
@@ -76,6 +78,7 @@ export function createSchedulerInformers(
     get hasSynced() {
       return informers.every((informer) => informer.hasSynced);
     },
+    pods: () => podInformer.store.list(),
     catchUp: (signal) => catchUp(client, podInformer, log, signal),
     async run(signal) {
       await Promise.all(informers.map((informer) => informer.run(signal)));

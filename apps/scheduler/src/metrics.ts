@@ -1,6 +1,6 @@
 import { Counter, Gauge, Histogram } from '@wherry/daemon/metrics';
 import type { Registry } from '@wherry/daemon/metrics';
-import type { QueueName } from './framework/scheduling-queue.ts';
+import type { QueueName, SchedulingQueueMetrics } from './framework/scheduling-queue.ts';
 
 const buckets = Array.from({ length: 15 }, (_, i) => 0.001 * 2 ** i);
 
@@ -10,7 +10,7 @@ const maxAttemptsLabel = 15;
 export type AttemptResult = 'scheduled' | 'unschedulable' | 'error';
 
 /** Records the metrics of the scheduler. They have upstream's names. */
-export interface SchedulerMetrics {
+export interface SchedulerMetrics extends SchedulingQueueMetrics {
   /** Records an attempt to schedule a pod. `profile` is the schedulerName of its profile. */
   attempted(result: AttemptResult, seconds: number, profile: string): void;
   /** Records the time until a node was chosen, or until none was found. */
@@ -79,6 +79,8 @@ export function createSchedulerMetrics(
       sli.observe({ attempts: count < maxAttemptsLabel ? String(count) : `${maxAttemptsLabel}+` }, seconds);
     },
     searchedVictims,
+    queued: registerIncomingPods(registry),
+    stopwatch: registerExtensionPoints(registry),
   };
 }
 
@@ -98,5 +100,36 @@ function registerPreemptionMetrics(registry: Registry): SchedulerMetrics['search
   return (count) => {
     preemptions.inc();
     if (count > 0) victims.observe(count);
+  };
+}
+
+function registerIncomingPods(registry: Registry): SchedulerMetrics['queued'] {
+  const incoming = new Counter({
+    name: 'scheduler_queue_incoming_pods_total',
+    help: 'Number of pods that have entered a queue, by the cause.',
+    labelNames: ['queue', 'event'],
+    registers: [registry],
+  });
+  // Upstream keeps gated pods among the unschedulable ones.
+  return (queue, event) => incoming.inc({ queue: queue === 'gated' ? 'unschedulable' : queue, event });
+}
+
+function registerExtensionPoints(registry: Registry): SchedulerMetrics['stopwatch'] {
+  const duration = new Histogram({
+    name: 'scheduler_framework_extension_point_duration_seconds',
+    help: 'Time in seconds that the plugins of an extension point take together.',
+    labelNames: ['extension_point', 'status', 'profile'],
+    buckets: Array.from({ length: 12 }, (_, i) => 0.0001 * 2 ** i),
+    registers: [registry],
+  });
+  return (profile) => {
+    let lastMs = performance.now();
+    return {
+      lap(point, status) {
+        const nowMs = performance.now();
+        duration.observe({ extension_point: point, status, profile }, (nowMs - lastMs) / 1000);
+        lastMs = nowMs;
+      },
+    };
   };
 }

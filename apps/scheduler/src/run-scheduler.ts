@@ -40,7 +40,7 @@ export async function runSchedulerWith(
   // An informer has called its handlers when it counts as synced, so upstream's two checks are the same here.
   for (const name of ['informer-sync', 'sched-handler-sync']) health.addCheck(name, hasSynced, { live: false });
   health.addCheck('shutdown', () => !signal.aborted || 'process is shutting down', { health: false, live: false });
-  await using _server = await serveHealthAndMetrics(context, client);
+  await using _server = await serveHealthAndMetrics(context, client, () => informers.pods());
 
   const stop = new AbortController();
   const all = AbortSignal.any([signal, stop.signal]);

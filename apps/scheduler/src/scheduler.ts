@@ -76,7 +76,7 @@ export class Scheduler {
     this.#options = options;
     this.#clock = options.clock ?? systemClock;
     this.state = options.state ?? new ClusterState();
-    this.queue = new SchedulingQueue(options.profiles, options.queueTiming);
+    this.queue = new SchedulingQueue(options.profiles, options.queueTiming, options.metrics);
     this.changes = new ClusterChanges({
       state: this.state,
       queue: this.queue,
@@ -168,7 +168,9 @@ export class Scheduler {
     if (profile.external.some((check) => check.isInterested(info))) return this.#slotsOf(profile).add(attempt);
     let decision: NodeFound | NoNodeFound;
     try {
-      decision = schedulePod(profile, this.state, info, { startIndex: this.#startIndex, random: Math.random() });
+      const stopwatch = this.#options.metrics.stopwatch(profile.schedulerName);
+      const options = { startIndex: this.#startIndex, random: Math.random(), stopwatch };
+      decision = schedulePod(profile, this.state, info, options);
     } catch (error) {
       return this.#failed(attempt, error);
     }
@@ -206,7 +208,8 @@ export class Scheduler {
       const { info } = pod;
       if (this.queue.get(info.key) !== pod) return;
       if (this.state.isPlaced(info.key)) return this.queue.delete(info.key);
-      const decision = schedulePod(answers.profile, this.state, info, options);
+      const stopwatch = this.#options.metrics.stopwatch(profile.schedulerName);
+      const decision = schedulePod(answers.profile, this.state, info, { ...options, stopwatch });
       if ('diagnosis' in decision) {
         const confirmed = await answers.confirmPreemption(info, this.state, decision, this.#signal);
         if (this.queue.get(info.key) === pod) this.#reject(attempt, confirmed);
@@ -223,7 +226,9 @@ export class Scheduler {
     this.#startIndex = (this.#startIndex + evaluatedNodes) % this.state.nodes.length;
     this.state.assume(info, node);
     this.changes.placed(info, node);
+    const stopwatch = this.#options.metrics.stopwatch(attempt.profile.schedulerName);
     for (const plugin of attempt.profile.reserve) plugin.reserve?.(info, node);
+    stopwatch.lap('Reserve', 'Success');
     this.#write(this.#inSpan(attempt, node, () => this.#bind(attempt, info, node)));
   }
 
@@ -265,7 +270,7 @@ export class Scheduler {
     const { metrics, log } = this.#options;
     const { pod, profile, startMs } = attempt;
     try {
-      const assignment = { info, nodeName, signal: this.#signal };
+      const assignment = { info, nodeName, signal: this.#signal, stopwatch: metrics.stopwatch(profile.schedulerName) };
       if (sinceMs === undefined) await prepareBinding(profile, assignment, (work) => this.#wait(work));
       await bindPod(profile, assignment);
     } catch (error) {
@@ -289,13 +294,17 @@ export class Scheduler {
   }
 
   #announce(profile: Profile, info: PodInfo, nodeName: string): void {
+    const stopwatch = this.#options.metrics.stopwatch(profile.schedulerName);
     for (const plugin of profile.postBind) plugin.postBind?.(info, nodeName);
+    stopwatch.lap('PostBind', 'Success');
     this.#options.recorder.event(info.pod, 'Normal', 'Scheduled', `Successfully assigned ${info.key} to ${nodeName}`);
   }
 
   /** Frees the resources of an assumed pod. */
   #release(profile: Profile, info: PodInfo, nodeName: string): void {
+    const stopwatch = this.#options.metrics.stopwatch(profile.schedulerName);
     for (const plugin of profile.reserve.toReversed()) plugin.unreserve?.(info, nodeName);
+    stopwatch.lap('Unreserve', 'Success');
     this.state.forget(info);
     this.changes.wake({ type: 'pod-freed', freed: info });
   }

@@ -80,6 +80,7 @@ export {
   podLimits,
   podQosClass,
   podRequests,
+  resourceAmounts,
   withResourcesDuringResize,
   type PodResources,
   type QosClass,

@@ -8,6 +8,7 @@ import { createLogger, type Logger } from './logger.ts';
 import { registerCertificateExpiration } from './metrics/certificate-metrics.ts';
 import { createMetrics } from './metrics/metrics.ts';
 import { commonFlags, FlagError, parseFlags, type CommonFlagValues, type ReadConfiguration } from './parse-flags.ts';
+import { setProcessName } from './process-name.ts';
 import type { CheckContext } from './start-checks.ts';
 import { openTracing } from './tracing.ts';
 import { versionInfo, type VersionInfo } from './version.ts';
@@ -30,7 +31,7 @@ export interface DaemonContext<F> {
 
 export interface DaemonSpec<F extends FlagTable> {
   readonly name: string;
-  /** Name in /statusz and /flagz, if upstream's differs from `name`. */
+  /** Name of the process, and in /statusz and /flagz, if upstream's differs from `name`. */
   readonly component?: string | undefined;
   readonly description: string;
   /** Whether the start may block the event loop for minutes. This does not count as a hang until `loaded` is called. */
@@ -77,10 +78,12 @@ async function startDaemon<F extends FlagTable>(spec: DaemonSpec<F>, argv: reado
   const signal = abortOnSignal(log, spec.stopTimeoutMs ?? defaultStopTimeoutMs);
   try {
     log.info({ version: versionInfo.gitVersion, node: process.version }, 'starting');
+    const component = spec.component ?? spec.name;
+    setProcessName(component, log);
     requirePemFlags(flags);
     const { loaded } = startWatchdog(log, spec.loadsData === true);
     freeMemoryWhenIdle();
-    const health = new Health(new ZPages(spec.component ?? spec.name, { ...spec.flags, ...commonFlags }, flags));
+    const health = new Health(new ZPages(component, { ...spec.flags, ...commonFlags }, flags));
     const metrics = createMetrics();
     registerCertificateExpiration(metrics, flags);
     await using _spans = tracing && (await openTracing(spec.name, tracing, log, metrics));

@@ -40,6 +40,8 @@ export interface ControlPlaneOptions {
   readonly apiserverFlags?: readonly string[];
   readonly controllerManagerFlags?: readonly string[];
   readonly schedulerFlags?: readonly string[];
+  /** Ports for health checks and metrics, which accept client certificates. By default, none are opened. */
+  readonly securePorts?: Readonly<Record<'controller-manager' | 'scheduler', number>>;
 }
 
 /** Returns the command of one of Wherry's daemons, or of upstream's program for the same job. */
@@ -73,7 +75,9 @@ export async function startControlPlane(
   const start = async (name: 'controller-manager' | 'scheduler', flags: readonly string[]): Promise<Daemon> => {
     const command = daemonCommand(name, isUpstream);
     const common = [`--kubeconfig=${await kubeconfigFor(`system:kube-${name}`)}`, '--leader-elect=false'];
-    const all = [...command, ...common, '--secure-port=0', ...flags];
+    const serving = [`--secure-port=${options.securePorts?.[name] ?? 0}`];
+    if (options.securePorts) serving.push('--bind-address=127.0.0.1', `--client-ca-file=${caFile}`);
+    const all = [...command, ...common, ...serving, ...flags];
     const daemon = new Daemon(join(folder, `${name}.log`), all);
     parts.defer(() => daemon.kill());
     return daemon.start();

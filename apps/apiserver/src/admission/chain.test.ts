@@ -4,6 +4,7 @@ import { apiserverUser } from '../access/identify.ts';
 import type { Served } from '../registry/served.ts';
 import { noSideEffects } from '../registry/strategy.ts';
 import { mutate } from './chain.ts';
+import { AdmissionDurations } from './durations.ts';
 import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from './plugin.ts';
 import { selectAdmissionPlugins } from './plugins.ts';
 
@@ -47,6 +48,6 @@ test('plugins run one after another, and only for the resources that they declar
     effects: noSideEffects(),
     object,
   };
-  await mutate({ admission } as unknown as ServerRegistry, request);
+  await mutate({ admission, admissionDurations: new AdmissionDurations() } as unknown as ServerRegistry, request);
   expect(asked).toEqual(['waits', 'all', 'mine']);
 });

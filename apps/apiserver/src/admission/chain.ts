@@ -3,36 +3,47 @@ import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from './plugin
 
 /** Runs the mutating plugins, before the object is validated. */
 export async function mutate(registry: ServerRegistry, request: AdmissionRequest): Promise<void> {
-  const plugins = pluginsFor(registry, request, 'mutate');
   await pauseIfBlocking();
-  for (const plugin of plugins) await plugin.mutate?.(request, registry);
-  // As in upstream, all mutating plugins run a second time if a policy or webhook has changed the object.
-  if (!request.reinvocation?.begin()) return;
-  for (const plugin of plugins) await plugin.mutate?.(request, registry);
+  await runStep('mutate', pluginsFor(registry, request), registry, request);
 }
 
 /** Runs the validating plugins, after the object was validated. */
 export async function validate(registry: ServerRegistry, request: AdmissionRequest): Promise<void> {
   await pauseIfBlocking();
-  for (const plugin of pluginsFor(registry, request, 'validate')) await plugin.validate?.(request, registry);
+  await runStep('validate', pluginsFor(registry, request), registry, request);
 }
 
 /** Runs the plugins for a CONNECT request: exec, attach, port-forward or a request to a proxy subresource. */
 export async function runConnectPlugins(registry: ServerRegistry, request: AdmissionRequest): Promise<void> {
   const plugins = registry.admission.filter(({ connects }) => connects);
-  for (const plugin of plugins) await plugin.mutate?.(request, registry);
-  if (request.reinvocation?.begin()) for (const plugin of plugins) await plugin.mutate?.(request, registry);
-  for (const plugin of plugins) await plugin.validate?.(request, registry);
+  await runStep('mutate', plugins, registry, request);
+  await runStep('validate', plugins, registry, request);
 }
 
-function pluginsFor(
+function runStep(
+  phase: 'mutate' | 'validate',
+  plugins: readonly AdmissionPlugin[],
   registry: ServerRegistry,
   request: AdmissionRequest,
-  phase: 'mutate' | 'validate',
-): AdmissionPlugin[] {
+): Promise<void> {
+  const { step, controller } = registry.admissionDurations;
+  const { operation } = request;
+  const type = phase === 'mutate' ? 'admit' : 'validate';
+  const runPlugins = async (): Promise<void> => {
+    for (const plugin of plugins) {
+      if (plugin[phase] === undefined) continue;
+      await controller.measure({ name: plugin.name, operation, type }, () => plugin[phase]?.(request, registry));
+    }
+  };
+  return step.measure({ operation, type }, async () => {
+    await runPlugins();
+    // As in upstream, all mutating plugins run a second time if a policy or webhook has changed the object.
+    if (phase === 'mutate' && request.reinvocation?.begin()) await runPlugins();
+  });
+}
+
+function pluginsFor(registry: ServerRegistry, request: AdmissionRequest): AdmissionPlugin[] {
   const { group, plural } = request.served.resource;
   const name = `${group}/${plural}`;
-  return registry.admission.filter(
-    (plugin) => plugin[phase] !== undefined && (plugin.concerns?.includes(name) ?? true),
-  );
+  return registry.admission.filter((plugin) => plugin.concerns?.includes(name) ?? true);
 }

@@ -6,6 +6,7 @@ import type { Registry } from '../registry/registry.ts';
 import type { Served } from '../registry/served.ts';
 import type { SideEffects } from '../registry/strategy.ts';
 import type { RequestContext, User } from '../request/context.ts';
+import type { AdmissionDurations } from './durations.ts';
 import type { Reinvocation } from './dynamic/reinvocation.ts';
 
 /** The registry of a running apiserver, with its access control and admission plugins. */
@@ -13,6 +14,7 @@ export interface ServerRegistry extends Registry, AccessControl {
   /** The RBAC authorizer, for the checks against privilege escalation. */
   readonly rbac: RbacAuthorizer;
   readonly admission: readonly AdmissionPlugin[];
+  readonly admissionDurations: AdmissionDurations;
 }
 
 /** The schema of a subresource that has its own kind, such as Scale or Binding. */

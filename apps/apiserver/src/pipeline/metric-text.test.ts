@@ -1,7 +1,8 @@
+import { metricHeader } from '@wherry/daemon/metric-text';
 import { Histogram, Registry } from '@wherry/daemon/metrics';
 import { expect, test } from 'vitest';
 import { PlainHistogram } from '../request/plain-histogram.ts';
-import { histogramLines, metricHeader } from './metric-text.ts';
+import { histogramLines } from './metric-text.ts';
 
 test.each([[[]], [[0.5, 1, 2, 3]]])('a histogram of %j has the same text as in prom-client', async (values) => {
   const registry = new Registry();

@@ -85,6 +85,9 @@ test('an API whose server is missing is reported as unavailable, until it is del
   });
   await eventually(async () => expect(await valueOf(`aggregator_unavailable_apiservice{name="v1.${group}"}`)).toBe(1));
   expect(await valueOf('aggregator_unavailable_apiservice{name="v1.apps"}')).toBe(0);
+  // The failure of another server does not use up the error budget of this one.
+  expect((await raw.send('GET', `/apis/${group}/v1/things`)).status).toBe(503);
+  expect(await metrics()).not.toContain('code="503"');
   const path = `/apis/apiregistration.k8s.io/v1/apiservices/v1.${group}/status`;
   for (const status of ['True', 'False']) {
     const body = { status: { conditions: [{ type: 'Available', status, reason: 'MadeUp' }] } };
@@ -126,7 +129,7 @@ test('a client without rights adds no series for resources', async () => {
   anonymous.close();
   const text = await metrics();
   expect(text).toMatch(/^apiserver_request_total\{verb="LIST",.*resource="",.*code="403"\} 1$/m);
-  expect(text).not.toContain('resource="cronjobs"');
+  expect(text).not.toMatch(/verb=.*resource="cronjobs"/);
 });
 
 test('the series of a custom resource are removed with its definition', async () => {

@@ -1,16 +1,25 @@
+import { formatLabels, metricHeader } from '@wherry/daemon/metric-text';
 import { Gauge, type Registry } from '@wherry/daemon/metrics';
 import type { InFlightLimiter } from '../access/flow-control/in-flight-limiter.ts';
+import type { AdmissionDurations } from '../admission/durations.ts';
 import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import type { ServedResources } from '../registry/served-resources.ts';
 import type { PlainHistogram } from '../request/plain-histogram.ts';
-import { formatLabels, metricHeader, histogramLines } from './metric-text.ts';
+import { histogramLines } from './metric-text.ts';
 import { RequestSeries } from './request-series.ts';
+
+interface ObjectCount {
+  group: string;
+  resource: string;
+  count: number;
+}
 
 export interface GaugeSources {
   inFlight: InFlightLimiter;
   watchers(): Iterable<{ group: string; version: string; kind: string; count: number }>;
   levels(): Iterable<{ name: string; inUse: number; waiting: number; seats: number }>;
-  objects(): Iterable<{ resource: string; count: number }>;
+  objects(): Iterable<ObjectCount>;
+  admission: AdmissionDurations;
   /** Histogram of the remaining lifetimes of client certificates, in seconds. */
   certificateLifetimes: PlainHistogram;
 }
@@ -37,12 +46,12 @@ export class ApiserverMetrics {
     const registers = [this.#registry];
     new Gauge({
       name: 'apiserver_current_inflight_requests',
-      help: 'Requests being processed.',
+      help: 'Highest number of requests that were processed at once in the last second.',
       labelNames: ['request_kind'],
       registers,
       collect() {
-        this.set({ request_kind: 'readOnly' }, sources.inFlight.reading);
-        this.set({ request_kind: 'mutating' }, sources.inFlight.mutating);
+        this.set({ request_kind: 'readOnly' }, sources.inFlight.lastPeak('reading'));
+        this.set({ request_kind: 'mutating' }, sources.inFlight.lastPeak('mutating'));
       },
     });
     const ofLevels = (name: string, help: string, value: (level: { [K in Figure]: number }) => number): void => {
@@ -82,13 +91,29 @@ export class ApiserverMetrics {
     yield metricHeader('apiserver_registered_watchers', 'Open watches by kind.', 'gauge');
     for (const { count, ...labels } of this.#sources.watchers())
       yield `apiserver_registered_watchers{${formatLabels(labels)}} ${count}\n`;
-    yield metricHeader('apiserver_storage_objects', 'Stored objects by resource.', 'gauge');
-    // All versions of a resource share the same objects, which are counted once.
-    const written = new Set<string>();
-    for (const { resource, count } of this.#sources.objects()) {
-      if (!written.has(resource)) yield `apiserver_storage_objects{${formatLabels({ resource })}} ${count}\n`;
-      written.add(resource);
-    }
+    yield* objectLines(this.#sources.objects());
+    yield* admissionLines(this.#sources.admission);
+  }
+}
+
+function* objectLines(counts: Iterable<ObjectCount>): Iterable<string> {
+  // All versions of a resource share the same objects, which are counted once.
+  const byName = new Map<string, ObjectCount>();
+  for (const one of counts) byName.set(one.group === '' ? one.resource : `${one.resource}.${one.group}`, one);
+  yield metricHeader('apiserver_storage_objects', 'Stored objects by resource.', 'gauge');
+  for (const [resource, { count }] of byName)
+    yield `apiserver_storage_objects{${formatLabels({ resource })}} ${count}\n`;
+  yield metricHeader('apiserver_resource_objects', 'Stored objects by group and resource.', 'gauge');
+  for (const { count, ...labels } of byName.values())
+    yield `apiserver_resource_objects{${formatLabels(labels)}} ${count}\n`;
+}
+
+function* admissionLines(durations: AdmissionDurations): Iterable<string> {
+  for (const kind of ['step', 'controller', 'webhook'] as const) {
+    const name = `apiserver_admission_${kind}_admission_duration_seconds`;
+    yield metricHeader(name, `Duration of each admission ${kind} in seconds.`, 'histogram');
+    for (const { labels, histogram } of durations[kind].series.values())
+      yield histogramLines(name, formatLabels(labels), histogram);
   }
 }
 

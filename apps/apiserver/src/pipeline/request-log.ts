@@ -1,4 +1,4 @@
-import type { IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders } from 'node:http';
 import type { Logger } from '@wherry/daemon';
 import { StorageError } from '@wherry/store';
 import { isAllowed, type IdentifiedRequest } from '../access/identify.ts';
@@ -6,6 +6,15 @@ import { errorForLog, maxName, maxText, truncate } from '../request/recorded-tex
 import { parseRequestInfo } from '../request/request-info.ts';
 import { waitingTimeMs } from '../request/waiting-time.ts';
 import type { ApiserverMetrics } from './metrics.ts';
+
+interface AnsweredRequest {
+  readonly headers: IncomingHttpHeaders;
+  readonly code: number;
+  readonly durationMs: number;
+  readonly sizeBytes: number;
+  readonly auditId: string;
+  readonly isAggregated: boolean;
+}
 
 /** Counts requests and, at the level debug, logs them. */
 export class RequestLog {
@@ -18,39 +27,42 @@ export class RequestLog {
   }
 
   /** Records an answered request. `seen` is undefined if the request was malformed. */
-  answered(
-    seen: IdentifiedRequest | undefined,
-    request: IncomingMessage,
-    code: number,
-    durationMs: number,
-    auditId: string,
-  ): void {
+  answered(seen: IdentifiedRequest | undefined, request: AnsweredRequest): void {
     if (seen === undefined) return;
     const { info, query } = seen;
-    const isApply = info.verb === 'patch' && request.headers['content-type']?.startsWith(apply) === true;
-    const dryRun = query.size > 0 && writes.has(info.verb) ? dryRunOf(query) : '';
-    this.#metrics.requests.observe({
-      info,
-      code,
-      isAllowed: isAllowed(seen),
-      durationMs,
-      waitedMs: waitingTimeMs(info),
-      isApply,
-      dryRun,
-    });
+    const { headers, code, durationMs, sizeBytes, auditId } = request;
+    // As in upstream, an aggregated API server counts its requests itself. Its errors are not those of this server.
+    if (!request.isAggregated) {
+      this.#metrics.requests.observe({
+        info,
+        code,
+        isAllowed: isAllowed(seen),
+        durationMs,
+        sizeBytes,
+        waitedMs: waitingTimeMs(info),
+        isApply: info.verb === 'patch' && headers['content-type']?.startsWith(apply) === true,
+        dryRun: query.size > 0 && writes.has(info.verb) ? dryRunOf(query) : '',
+      });
+    }
     if (!this.#log.isLevelEnabled('debug')) return;
     this.#log.debug({ ...fieldsOf(seen), code, durationMs: Math.round(durationMs * 100) / 100, auditId }, 'request');
   }
 
-  /** Records an upgrade, whose connection stays open. */
-  upgraded(seen: IdentifiedRequest | undefined, code: number, auditId: string): void {
+  /** Counts a watch or another stream as open until the result is disposed. */
+  streaming({ info }: IdentifiedRequest): Disposable {
+    return this.#metrics.requests.openStream(info);
+  }
+
+  /** Records an upgrade that has ended or was rejected. */
+  upgraded(seen: IdentifiedRequest | undefined, code: number, durationMs: number, auditId: string): void {
     if (seen === undefined) return;
     const { info } = seen;
     this.#metrics.requests.observe({
       info,
       code,
       isAllowed: isAllowed(seen),
-      durationMs: undefined,
+      durationMs,
+      sizeBytes: 0,
       waitedMs: 0,
       isApply: false,
       dryRun: '',

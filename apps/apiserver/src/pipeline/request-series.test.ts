@@ -17,6 +17,7 @@ function series() {
       code: 200,
       isAllowed: true,
       durationMs: 1,
+      sizeBytes: 0,
       waitedMs: 0,
       isApply: false,
       dryRun: '',
@@ -54,6 +55,7 @@ test.each([
   ['GET', '/api/v1/namespaces/a/pods/b', 'GET', 'resource'],
   ['HEAD', '/api/v1/namespaces/a/pods/b', 'GET', 'resource'],
   ['GET', '/api/v1/namespaces/a/pods', 'LIST', 'namespace'],
+  ['GET', '/api/v1/namespaces/a/pods?fieldSelector=metadata.name=b', 'LIST', 'namespace'],
   ['GET', '/api/v1/pods?watch=1', 'WATCH', 'cluster'],
   ['POST', '/api/v1/namespaces/a/pods', 'POST', 'resource'],
   ['PUT', '/api/v1/namespaces/a/pods/b', 'PUT', 'resource'],
@@ -67,7 +69,7 @@ test.each([
   ]);
 });
 
-test('server-side apply and dry runs have labels of their own, and share the service level indicator', () => {
+test('server-side apply and dry runs have labels of their own, and the service level indicator omits dry runs', () => {
   const { observe, lines } = series();
   observe('PATCH', '/api/v1/namespaces/a/pods/b', { isApply: true });
   observe('PATCH', '/api/v1/namespaces/a/pods/b', { isApply: true, dryRun: 'All' });
@@ -76,7 +78,7 @@ test('server-side apply and dry runs have labels of their own, and share the ser
     ['verb="APPLY"', 'dry_run="All"'],
   ]);
   expect(lines('apiserver_request_sli_duration_seconds_count')).toEqual([
-    `apiserver_request_sli_duration_seconds_count{verb="APPLY",${pods},scope="resource",component="apiserver"} 2`,
+    `apiserver_request_sli_duration_seconds_count{verb="APPLY",${pods},scope="resource",component="apiserver"} 1`,
   ]);
 });
 
@@ -109,7 +111,7 @@ test('labels never come from clients, but health checks are distinguished', () =
   const nowhere = 'verb="GET",group="",version="",resource=""';
   expect(lines('apiserver_request_total').sort()).toEqual([
     `apiserver_request_total{${nowhere},subresource="",scope="",component="apiserver",dry_run="",code="200"} 1`,
-    `apiserver_request_total{${nowhere},subresource="/livez",scope="",component="apiserver",dry_run="",code="200"} 1`,
+    `apiserver_request_total{${nowhere},subresource="/livez",scope="",component="",dry_run="",code="200"} 1`,
     `apiserver_request_total{${nowhere.replace('GET', 'LIST')},subresource="",scope="",component="apiserver",dry_run="",code="200"} 2`,
   ]);
 });

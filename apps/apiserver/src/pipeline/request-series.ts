@@ -1,13 +1,15 @@
 import { apiVersionOf, type Resource } from '@wherry/api';
+import { formatLabels, metricHeader, type MetricLabels } from '@wherry/daemon/metric-text';
 import { PlainHistogram } from '../request/plain-histogram.ts';
-import type { RequestInfo } from '../request/request-info.ts';
-import { formatLabels, metricHeader, histogramLines, type MetricLabels } from './metric-text.ts';
+import { isLongRunning, type RequestInfo } from '../request/request-info.ts';
+import { histogramLines } from './metric-text.ts';
 
 const durationBuckets = [
   0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60,
 ];
 /** Buckets of the service level indicator, which begin at 50 ms. */
 const sliBuckets = durationBuckets.slice(2);
+const sizeBuckets = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 
 /** A finished request. */
 export interface MeasuredRequest {
@@ -15,8 +17,9 @@ export interface MeasuredRequest {
   readonly code: number;
   /** Whether the request has passed authentication and authorization. */
   readonly isAllowed: boolean;
-  /** Undefined for upgrades, whose connections stay open. */
-  readonly durationMs: number | undefined;
+  readonly durationMs: number;
+  /** The size of the response's body. */
+  readonly sizeBytes: number;
   /** The part of the duration for which the request waited for flow control or for webhooks. */
   readonly waitedMs: number;
   /** Whether a patch is a server-side apply. */
@@ -28,22 +31,16 @@ export interface MeasuredRequest {
 interface Series {
   readonly labels: string;
   requests: number;
-  readonly durations: Durations;
+  readonly histograms: Histograms;
 }
 
-/**
- * The histograms of one label set. Label sets that differ only in dry_run share the histogram of the service level
- * indicator, which does not have this label.
- */
-interface Durations {
+/** The histograms of one label set. Only `duration` has the label dry_run, and the others stay empty for dry runs. */
+interface Histograms {
   readonly labels: string;
-  readonly all: PlainHistogram;
-  readonly sli: Sli;
-}
-
-interface Sli {
-  readonly labels: string;
-  readonly histogram: PlainHistogram;
+  readonly labelsWithDryRun: string;
+  readonly duration: PlainHistogram;
+  readonly sli: PlainHistogram;
+  readonly size: PlainHistogram;
 }
 
 /** The properties of a served resource that the metrics need. */
@@ -73,12 +70,20 @@ export class RequestSeries {
     const set = request.isAllowed ? this.#setOf(info) : this.#others;
     const series = set.seriesOf(request);
     series.requests++;
-    if (durationMs !== undefined) {
-      const { all, sli } = series.durations;
-      all.observe(durationMs / 1_000);
-      sli.histogram.observe((durationMs - request.waitedMs) / 1_000);
-    }
+    const { duration, sli, size } = series.histograms;
+    duration.observe(durationMs / 1_000);
+    if (request.dryRun === '') sli.observe((durationMs - request.waitedMs) / 1_000);
+    if (isRead(info)) size.observe(request.sizeBytes);
     if (code === 504) set.terminated(info, code);
+  }
+
+  /** Counts a long-running request until the result is disposed. */
+  openStream(info: RequestInfo): Disposable {
+    const set = this.#setOf(info);
+    const labels = formatLabels(labelsOf(info, verbOf(info, false), set.owner !== undefined));
+    const streams = entryOf(set.streams, labels, () => ({ open: 0 }));
+    streams.open++;
+    return { [Symbol.dispose]: () => void streams.open-- };
   }
 
   /** Counts a request that the apiserver has rejected or aborted to protect itself. */
@@ -100,16 +105,21 @@ export class RequestSeries {
     yield metricHeader('apiserver_request_total', requestsHelp, 'counter');
     for (const { series } of sets)
       for (const { labels, requests } of series.values()) yield `apiserver_request_total{${labels}} ${requests}\n`;
+    const histograms = sets.flatMap((set) => [...set.histograms.values()]);
     yield metricHeader(durationsMetric, 'Response latency distribution in seconds.', 'histogram');
-    for (const { durations } of sets)
-      for (const { labels, all } of durations.values()) yield histogramLines(durationsMetric, labels, all);
+    for (const { labelsWithDryRun, duration } of histograms)
+      yield histogramLines(durationsMetric, labelsWithDryRun, duration);
     yield metricHeader(
       slisMetric,
       'Response latency distribution in seconds, without waiting for webhooks and seats.',
       'histogram',
     );
-    for (const { slis } of sets)
-      for (const { labels, histogram } of slis.values()) yield histogramLines(slisMetric, labels, histogram);
+    for (const { labels, sli } of histograms) yield histogramLines(slisMetric, labels, sli);
+    yield metricHeader(sizesMetric, 'Sizes of the responses to reads in bytes.', 'histogram');
+    for (const { labels, size } of histograms) yield histogramLines(sizesMetric, labels, size);
+    yield metricHeader(streamsMetric, 'Number of open watches, logs and other streams.', 'gauge');
+    for (const { streams } of sets)
+      for (const [labels, { open }] of streams) yield `${streamsMetric}{${labels}} ${open}\n`;
     yield metricHeader(terminationsMetric, 'Number of requests which apiserver terminated in self-defense.', 'counter');
     for (const { terminations } of sets)
       for (const [labels, count] of terminations) yield `${terminationsMetric}{${labels}} ${count}\n`;
@@ -135,8 +145,8 @@ class SeriesSet {
   readonly owner: Pick<Resource, 'group' | 'version'> | undefined;
   /** The series by the attributes of a request, so that labels are not formatted for each request. */
   readonly series = new Map<string, Series>();
-  readonly durations = new Map<string, Durations>();
-  readonly slis = new Map<string, Sli>();
+  readonly histograms = new Map<string, Histograms>();
+  readonly streams = new Map<string, { open: number }>();
   readonly terminations = new Map<string, number>();
   readonly deprecated = new Set<string>();
 
@@ -151,7 +161,7 @@ class SeriesSet {
     return entryOf(this.series, `${verb} ${code} ${place} ${dryRun}`, () => {
       const where = labelsOf(info, verb, isServed);
       const labels = formatLabels({ ...where, dry_run: dryRun, code: `${code}` });
-      return { labels, requests: 0, durations: this.#durationsOf(where, dryRun) };
+      return { labels, requests: 0, histograms: this.#histogramsOf(where, dryRun) };
     });
   }
 
@@ -160,11 +170,15 @@ class SeriesSet {
     this.terminations.set(labels, (this.terminations.get(labels) ?? 0) + 1);
   }
 
-  #durationsOf(where: MetricLabels, dryRun: string): Durations {
-    const labels = formatLabels({ ...where, dry_run: dryRun });
-    const shared = formatLabels(where);
-    const sli = entryOf(this.slis, shared, () => ({ labels: shared, histogram: new PlainHistogram(sliBuckets) }));
-    return entryOf(this.durations, labels, () => ({ labels, all: new PlainHistogram(durationBuckets), sli }));
+  #histogramsOf(where: MetricLabels, dryRun: string): Histograms {
+    const labelsWithDryRun = formatLabels({ ...where, dry_run: dryRun });
+    return entryOf(this.histograms, labelsWithDryRun, () => ({
+      labels: formatLabels(where),
+      labelsWithDryRun,
+      duration: new PlainHistogram(durationBuckets),
+      sli: new PlainHistogram(sliBuckets),
+      size: new PlainHistogram(sizeBuckets),
+    }));
   }
 }
 
@@ -178,7 +192,10 @@ const component = 'apiserver';
 const nowhere = { group: '', version: '', resource: '', subresource: '', scope: '', component };
 
 function labelsOf(info: RequestInfo, verb: string, isServed: boolean): MetricLabels {
-  if (!isServed) return { verb, ...nowhere, subresource: probeOf(info) };
+  if (!isServed) {
+    const probe = probeOf(info);
+    return probe === '' ? { verb, ...nowhere } : { verb, ...nowhere, subresource: probe, component: '' };
+  }
   const { group, version, resource, subresource } = info;
   return { verb, group, version, resource, subresource, scope: scopeOf(info), component };
 }
@@ -194,20 +211,32 @@ function probeOf({ path }: RequestInfo): string {
 const requestsHelp = 'Counter of apiserver requests by verb, resource, scope and code.';
 const durationsMetric = 'apiserver_request_duration_seconds';
 const slisMetric = 'apiserver_request_sli_duration_seconds';
+const sizesMetric = 'apiserver_response_sizes';
+const streamsMetric = 'apiserver_longrunning_requests';
 const terminationsMetric = 'apiserver_request_terminations_total';
 const deprecatedMetric = 'apiserver_requested_deprecated_apis';
 
 const methods = new Map(Object.entries({ create: 'POST', update: 'PUT', deletecollection: 'DELETE' }));
 const otherVerbs = new Set(['get', 'list', 'watch', 'patch', 'delete', 'post', 'put', 'head']);
 
-/** Returns the verb for metrics, as in upstream: the HTTP method, except for lists, watches and server-side apply. */
-function verbOf({ verb }: RequestInfo, isApply: boolean): string {
+/** Returns the verb for metrics, as in upstream: the HTTP method, except for lists, streams and server-side apply. */
+function verbOf(info: RequestInfo, isApply: boolean): string {
+  const { verb } = info;
+  if (verb !== 'watch' && isLongRunning(info)) return 'CONNECT';
   if (isApply) return 'APPLY';
   if (verb === 'head') return 'GET';
   return methods.get(verb) ?? (otherVerbs.has(verb) ? verb.toUpperCase() : 'other');
 }
 
+/** Whether upstream measures the size of the response. */
+function isRead(info: RequestInfo): boolean {
+  const { verb, subresource } = info;
+  if (verb === 'get') return subresource === 'log' || !isLongRunning(info);
+  return verb === 'list' || verb === 'watch';
+}
+
 function scopeOf({ name, namespace, verb }: RequestInfo): string {
-  if (name !== '' || verb === 'create') return 'resource';
+  // A list has a name if it selects one object.
+  if ((name !== '' && verb !== 'list') || verb === 'create') return 'resource';
   return namespace === '' ? 'cluster' : 'namespace';
 }

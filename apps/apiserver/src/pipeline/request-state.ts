@@ -11,6 +11,7 @@ import type { Auditor } from '../audit/auditor.ts';
 import type { RequestAudit } from '../audit/request-audit.ts';
 import type { DeliveryObserver } from '../cache/watcher.ts';
 import { findServed } from '../registry/registry.ts';
+import { bodyBytes } from '../request/body-size.ts';
 import { abortResponse } from '../request/connection.ts';
 import type { Answer, RequestContext, Response, User } from '../request/context.ts';
 import type { DisconnectSignals } from '../request/disconnect-signals.ts';
@@ -153,8 +154,12 @@ export class RequestState implements RequestContext {
   async respond(result: Answer): Promise<void> {
     const answer = this.#injectedAnswer() ?? result;
     const response = this.#response;
+    const { seen } = this;
+    const { log, aggregator } = this.#options;
+    const isAggregated = seen !== undefined && aggregator.find(seen.info.path) !== undefined;
     for (const seat of this.seats) seat.release();
     try {
+      using _open = 'stream' in answer && seen !== undefined && !isAggregated ? log.streaming(seen) : undefined;
       const recorded = this.audit === undefined ? answer : await this.audit.answer(answer);
       await sendAnswer(response, recorded, this.responseHeaders, this.warnings);
     } catch (error) {
@@ -165,8 +170,14 @@ export class RequestState implements RequestContext {
     this.audit?.complete(response);
     this.trace?.complete(response.statusCode);
     this.span?.end(this, response.statusCode);
-    const durationMs = performance.now() - this.arrivedAt;
-    this.#options.log.answered(this.seen, this.incoming, response.statusCode, durationMs, this.auditId);
+    log.answered(seen, {
+      headers: this.headers,
+      code: response.statusCode,
+      durationMs: performance.now() - this.arrivedAt,
+      sizeBytes: bodyBytes(response),
+      auditId: this.auditId,
+      isAggregated,
+    });
   }
 
   /** Resolves when respond() has sent the answer. */

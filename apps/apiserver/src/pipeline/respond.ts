@@ -5,6 +5,7 @@ import { createGzip } from 'node:zlib';
 import { joinBodyPieces, type BodyPiece } from '../cache/body-piece.ts';
 import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { encodeAnswer, type EncodableAnswer } from '../encoding/encode-answer.ts';
+import { countBodyBytes, writeBody } from '../request/body-size.ts';
 import { chunkBytes, waitForDrain, isResponseClosed } from '../request/connection.ts';
 import type { Answer, Response } from '../request/context.ts';
 
@@ -54,6 +55,7 @@ async function write(
     }
     if (status !== 204 && status !== 304) headers['content-length'] = size;
     response.writeHead(status, headers);
+    countBodyBytes(response, size);
     // If the body were a string, Node would encode the headers as UTF-8, although warnings are already encoded.
     response.end(headers['warning'] === undefined ? body : Buffer.from(body));
     return;
@@ -79,7 +81,7 @@ async function write(
 async function writeAll(response: Response, chunks: AsyncIterable<Buffer>): Promise<void> {
   for await (const chunk of chunks) {
     if (isResponseClosed(response)) return;
-    if (!response.write(chunk)) await waitForDrain(response);
+    if (!writeBody(response, chunk)) await waitForDrain(response);
   }
   response.end();
 }
@@ -98,8 +100,10 @@ async function writeGzip(
 ): Promise<void> {
   announceGzip(headers);
   response.writeHead(status, headers);
+  const gzip = createGzip({ level: gzipLevel, chunkSize: gzipBytes });
+  gzip.on('data', (chunk: Buffer) => countBodyBytes(response, chunk.length));
   try {
-    await pipeline(Readable.from(chunks), createGzip({ level: gzipLevel, chunkSize: gzipBytes }), response);
+    await pipeline(Readable.from(chunks), gzip, response);
   } catch (error) {
     // A client that disconnects is no error.
     if (!isResponseClosed(response)) throw error;

@@ -65,11 +65,12 @@ async function waitForSeat(state: RequestState, options: PipelineOptions): Promi
   if (isLongRunning(info)) return;
   const timeoutMs = Math.min(requestedTimeoutMs(state.query), options.requestTimeoutMs);
   state.deadlineMs = performance.now() + timeoutMs;
+  if (options.flowControl !== undefined) {
+    const seat = await options.flowControl.acquire(user, info, () => state.signal, timeoutMs);
+    state.seats.push(seat);
+    Object.assign(state.responseHeaders, seat.headers);
+  }
   state.seats.push(options.inFlight.enter(info));
-  if (options.flowControl === undefined) return;
-  const seat = await options.flowControl.acquire(user, info, () => state.signal, timeoutMs);
-  state.seats.push(seat);
-  Object.assign(state.responseHeaders, seat.headers);
 }
 
 export type RouteHandler = (context: RequestContext) => Answer | Promise<Answer>;

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DaemonContext, Health, Logger } from '@wherry/daemon';
 import { StorageError, type Storage } from '@wherry/store';
+import type { ExternalStorage } from '@wherry/store/external';
 import type { storeFlags } from './flags.ts';
 import { rejectUpstreamData } from './upstream-data.ts';
 
@@ -11,7 +12,7 @@ const retryMs = 1_000;
 const readinessMs = 2_000;
 
 /** Opens the etcd of --etcd-servers. Waits until it is available, because it may start later. */
-export async function openExternalEtcd(flags: Flags, log: Logger, signal: AbortSignal): Promise<Storage> {
+export async function openExternalEtcd(flags: Flags, log: Logger, signal: AbortSignal): Promise<ExternalStorage> {
   const [{ openExternalStore }, ca, cert, key] = await Promise.all([
     import('@wherry/store/external'),
     ...[flags.etcdCafile, flags.etcdCertfile, flags.etcdKeyfile].map(readIfGiven),

@@ -1,11 +1,31 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Logger } from '@wherry/daemon';
 import { Counter, Gauge, type Registry } from '@wherry/daemon/metrics';
 import type { Store } from '@wherry/store';
 import type { LeaderWatch } from './leader-watch.ts';
+
+const sizeTimeoutMs = 1_000;
 
 /** Adds the metrics of the store under etcd's names. Values are read at each scrape. */
 export function addStoreMetrics(registers: Registry, member: Store, leaders: LeaderWatch): void {
   addGauges(registers, member);
   addCounters(registers, member, leaders);
+}
+
+/** Adds the size of the database. As in upstream, a scrape lacks it if an external etcd does not answer in time. */
+export function addStorageSizeMetric(registry: Registry, sizeBytes: () => Promise<number>, log: Logger): void {
+  new Gauge({
+    name: 'apiserver_storage_size_bytes',
+    help: 'Size of the database of the store in bytes.',
+    labelNames: ['storage_cluster_id'],
+    registers: [registry],
+    async collect() {
+      const reading = sizeBytes().catch((error: unknown) => log.info({ err: error }, 'size of the store not read'));
+      const size = await Promise.race([reading, sleep(sizeTimeoutMs, undefined, { ref: false })]);
+      if (typeof size === 'number') this.set({ storage_cluster_id: 'etcd-0' }, size);
+      else this.reset();
+    },
+  });
 }
 
 function addGauges(registers: Registry, member: Store): void {

@@ -17,6 +17,8 @@ export interface OpenedStore extends AsyncDisposable {
   readonly member: Store | undefined;
   /** Rejects when the member of the embedded store has failed. Never resolves. */
   readonly failed: Promise<never>;
+  /** Returns the size of the database. */
+  readonly sizeBytes: () => Promise<number>;
 }
 
 /** Opens the store that the flags select: a member of the embedded store, with its etcd v3 API, or an external etcd. */
@@ -31,6 +33,7 @@ export async function openStorage(
   return {
     storage,
     member: undefined,
+    sizeBytes: () => storage.sizeBytes(),
     failed: new Promise(() => undefined),
     [Symbol.asyncDispose]: () => storage[Symbol.asyncDispose](),
   };
@@ -84,6 +87,7 @@ async function openMember(flags: Flags, log: Logger, metrics: Registry): Promise
     return {
       storage: member,
       member,
+      sizeBytes: async () => member.status().dbSizeBytes,
       failed: failure.promise,
       async [Symbol.asyncDispose]() {
         await api?.close();

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { badRequest, internalError, invalid, type FieldError, type StatusError } from '@wherry/apimachinery';
 import type { Registry } from '../registry/registry.ts';
+import { writeBody } from '../request/body-size.ts';
 import { waitForDrain, isResponseClosed } from '../request/connection.ts';
 import type { Answer, RequestContext, Response } from '../request/context.ts';
 import { booleanParameter } from '../request/query-values.ts';
@@ -72,7 +73,7 @@ async function sendLog(reply: IncomingMessage, response: Response): Promise<void
   try {
     for await (const chunk of reply as AsyncIterable<Buffer>) {
       if (isResponseClosed(response)) break;
-      if (!response.write(chunk)) await waitForDrain(response);
+      if (!writeBody(response, chunk)) await waitForDrain(response);
     }
   } catch (error) {
     // The client or the kubelet has disconnected.

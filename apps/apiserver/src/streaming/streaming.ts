@@ -18,7 +18,7 @@ export interface StreamingOptions {
   openSimulated?: OpenBackend | undefined;
   stopping: AbortSignal;
   auditor: UpgradeOptions['auditor'];
-  answered: UpgradeOptions['answered'];
+  requestLog: UpgradeOptions['requestLog'];
 }
 
 /**

@@ -61,8 +61,12 @@ export interface UpgradeOptions extends AddressOptions {
   /** Aborted when the server stops. */
   stopping: AbortSignal;
   auditor: Auditor | undefined;
-  /** Called once for each upgrade, for metrics and logs. */
-  answered(seen: IdentifiedRequest | undefined, code: number, auditId: string): void;
+  readonly requestLog: {
+    /** Counts a stream as open until the result is disposed. */
+    streaming(seen: IdentifiedRequest): Disposable;
+    /** Called once for each upgrade, at its end. */
+    upgraded(seen: IdentifiedRequest | undefined, code: number, durationMs: number, auditId: string): void;
+  };
 }
 
 const maxUpgraded = 2_000;
@@ -89,13 +93,14 @@ export async function handleUpgrade(
     if (upgraded > maxUpgraded)
       throw tooManyRequests('Too many connections are being streamed on, please try again later.', 1);
     const over = await new Upgrade(request, socket, head, seen, audit, options).answer();
-    options.answered(seen, 101, auditId);
+    using _open = options.requestLog.streaming(seen);
     audit?.start(101);
     await over();
+    options.requestLog.upgraded(seen, 101, performance.now() - arrivedAt, auditId);
     audit?.complete({ headersSent: true, statusCode: 101 });
   } catch (error) {
     const answer = answerOf(error);
-    options.answered(seen, answer.status, auditId);
+    options.requestLog.upgraded(seen, answer.status, performance.now() - arrivedAt, auditId);
     await audit?.answer({ ...answer, body: answer.body.toString() });
     sendResponseAndClose(socket, answer, auditId);
     audit?.complete({ headersSent: true, statusCode: answer.status });

@@ -9,6 +9,7 @@ import type { ObjectView } from '../encoding/views/json-view.ts';
 import { selectReadView } from '../encoding/views/select-view.ts';
 import type { Registry } from '../registry/registry.ts';
 import type { Served } from '../registry/served.ts';
+import { writeBody } from '../request/body-size.ts';
 import { abortResponse, chunkBytes, waitForDrain, isResponseClosed } from '../request/connection.ts';
 import type { Answer, RequestContext, Response } from '../request/context.ts';
 import { errorToStatus } from '../request/error-status.ts';
@@ -109,7 +110,7 @@ class WatchRun {
     response.flushHeaders();
     await writeAll(response, initial, view);
     if (this.#options.initialEvents && this.#options.bookmarks) {
-      response.write(view.bookmark(revision, { 'k8s.io/initial-events-end': 'true' }));
+      writeBody(response, view.bookmark(revision, { 'k8s.io/initial-events-end': 'true' }));
     }
     let reached: number;
     try {
@@ -146,7 +147,7 @@ class WatchRun {
         this.#bucket,
         this.#matches,
         this.#view,
-        { write: (bytes) => response.write(bytes), end() {} },
+        { write: (bytes) => writeBody(response, bytes), end() {} },
         reached,
       );
       watcher.observer = this.#context.deliveryObserver;
@@ -181,7 +182,7 @@ class WatchRun {
     };
     const write = (bytes: Buffer): boolean => {
       if (over || isResponseClosed(response)) return false;
-      response.write(bytes);
+      writeBody(response, bytes);
       return response.writableLength <= maxBufferedBytes;
     };
     const watcher = this.#watcher({ write, end }, revision);
@@ -273,14 +274,14 @@ async function writeAll(response: Response, entries: readonly Entry[], view: Obj
     const late = ++count % stepEntries === 0 && isTimeSliceOver();
     if (size < chunkBytes && !late) continue;
     if (isResponseClosed(response)) return;
-    const more = response.write(Buffer.concat(pending, size));
+    const more = writeBody(response, Buffer.concat(pending, size));
     pending = [];
     size = 0;
     if (!more) await waitForDrain(response);
     // The client may accept all data at once, so waiting for it is not enough to let the event loop run.
     if (isTimeSliceOver()) await nextTimeSlice();
   }
-  if (size > 0 && !isResponseClosed(response)) response.write(Buffer.concat(pending, size));
+  if (size > 0 && !isResponseClosed(response)) writeBody(response, Buffer.concat(pending, size));
 }
 
 function both({ key, matches }: Selection): (entry: Entry) => boolean {

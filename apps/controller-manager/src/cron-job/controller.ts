@@ -2,6 +2,7 @@ import { cronJobs, jobs, type CronJob, type Job } from '@wherry/api';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { keyOf } from '@wherry/client';
 import { objectInput, type Controller, type LiveReader } from '../runner/controller.ts';
+import { registerCronJobMetrics } from './metrics.ts';
 import { reconcileCronJob, type CronJobMemory, type CronJobView } from './reconcile.ts';
 
 export function cronJobController(workers: number): Controller<CronJobView, CronJobMemory> {
@@ -22,6 +23,7 @@ export function cronJobController(workers: number): Controller<CronJobView, Cron
       return { cronJob, jobs: [...known, ...(await unseen(cronJob, known, live))], memory, failure };
     },
     reconcile: reconcileCronJob,
+    registerMetrics: registerCronJobMetrics,
   };
 }
 

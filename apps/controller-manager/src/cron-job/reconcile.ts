@@ -93,7 +93,7 @@ function latestUnrecordedTime({ cronJob, jobs, memory }: CronJobView, now: numbe
 }
 
 /** Returns -Infinity for a job that this controller has not created. */
-function scheduledTimeOf(cronJob: CronJob, { metadata }: Job): number {
+export function scheduledTimeOf(cronJob: CronJob, { metadata }: Job): number {
   const time = Date.parse(metadata.annotations?.[scheduledKey] ?? '');
   return metadata.name === jobName(cronJob, time) ? time : -Infinity;
 }

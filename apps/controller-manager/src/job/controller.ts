@@ -6,6 +6,7 @@ import { controlledOrMatchingObjects } from '../ownership/candidates.ts';
 import { changeInput, objectInput, type Cache, type Controller } from '../runner/controller.ts';
 import type { JobMemory } from './back-off.ts';
 import { finishedCondition } from './finished.ts';
+import { registerJobMetrics } from './metrics.ts';
 import { hasTrackingFinalizer } from './pod-facts.ts';
 import { reconcileJob, type JobView } from './reconcile.ts';
 import { releaseUncountedPod, type UncountedPodView } from './uncounted-pod.ts';
@@ -31,6 +32,7 @@ export function jobController(workers: number): Controller<JobView | UncountedPo
       return { job, pods: controlledOrMatchingObjects(job, pods, cache), memory, failure };
     },
     reconcile: (view, now) => ('stray' in view ? releaseUncountedPod(view) : reconcileJob(view, now)),
+    registerMetrics: registerJobMetrics,
   };
 }
 

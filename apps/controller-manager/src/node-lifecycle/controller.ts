@@ -1,6 +1,7 @@
 import { deepEqual } from '@wherry/apimachinery';
 import { leases, nodes, pods, type Lease, type Node } from '@wherry/api';
 import { changeInput, type Controller } from '../runner/controller.ts';
+import { registerNodeMetrics } from './metrics.ts';
 import {
   reconcileNodeLifecycle,
   type NodeLifecycleSettings,
@@ -39,6 +40,7 @@ export function nodeLifecycleController(settings: NodeLifecycleSettings): Contro
       };
     },
     reconcile: reconcileNodeLifecycle,
+    registerMetrics: registerNodeMetrics,
   };
 }
 

@@ -45,12 +45,16 @@ export function nodeTaintsOf(node: Node, mayEvict: boolean, keepEviction: boolea
   for (const key of wanted) if (!has(key, 'NoSchedule')) result.push({ key, effect: 'NoSchedule', timeAdded });
   if (eviction !== undefined && keepEviction && !has(eviction, 'NoExecute')) {
     // Replaces one NoExecute taint with the other, because the node already has one.
-    const swap = current.some(
-      (taint) => taint.effect === 'NoExecute' && (taint.key === notReadyTaint || taint.key === unreachableTaint),
-    );
+    const swap = hasEvictionTaint(node);
     if (mayEvict || swap) result.push({ key: eviction, effect: 'NoExecute', timeAdded });
   }
   return kept.length === current.length && result.length === current.length ? undefined : result;
+}
+
+export function hasEvictionTaint({ spec: { taints = [] } }: Node): boolean {
+  return taints.some(
+    ({ effect, key }) => effect === 'NoExecute' && (key === notReadyTaint || key === unreachableTaint),
+  );
 }
 
 function wantedNoSchedule(node: Node): Set<string> {

@@ -79,7 +79,7 @@ function isTainted(node: Node): boolean {
   return node.spec.taints?.some((taint) => taint.effect === 'NoExecute' && taint.key === wanted) === true;
 }
 
-function zoneOf({ metadata: { labels } }: Node): string {
+export function zoneOf({ metadata: { labels } }: Node): string {
   const region = labels?.['topology.kubernetes.io/region'] ?? '';
   const zone = labels?.['topology.kubernetes.io/zone'] ?? '';
   return region === '' && zone === '' ? '' : `${region}:\u0000:${zone}`;

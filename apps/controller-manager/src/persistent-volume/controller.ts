@@ -15,6 +15,7 @@ import {
 import { keyOf } from '@wherry/client';
 import { changeInput, objectInput, type Cache, type Controller, type LiveReader } from '../runner/controller.ts';
 import { reconcileClaim, type ClaimView } from './claim.ts';
+import { registerVolumeMetrics } from './metrics.ts';
 import { reconcileVolume, type VolumeView } from './volume.ts';
 
 /**
@@ -45,6 +46,7 @@ export function volumeBinder(): Controller<ClaimView | VolumeView> {
       return volume && { volume, claim: await claimOf(volume, cache, live) };
     },
     reconcile: (view) => ('volumes' in view ? reconcileClaim(view) : reconcileVolume(view)),
+    registerMetrics: registerVolumeMetrics,
   };
 }
 

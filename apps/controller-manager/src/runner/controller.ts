@@ -1,6 +1,7 @@
 import type { KubeList, KubeObject, OwnerReference } from '@wherry/apimachinery';
 import type { Resource, Scale } from '@wherry/api';
 import type { Query } from '@wherry/client';
+import type { Registry } from '@wherry/daemon/metrics';
 import type { StepFailure, Plan } from './plan.ts';
 
 /**
@@ -43,6 +44,21 @@ export interface Controller<V extends object = object, M = unknown> {
    */
   view(key: string, from: ViewSources<M>): V | undefined | Promise<V | undefined>;
   reconcile(view: V, now: number): Plan<M>;
+  /** Registers the controller's own metrics. The runner reports each executed plan to the returned observer. */
+  registerMetrics?(registry: Registry, cache: Cache): ReconcileObserver<V> | undefined;
+}
+
+export interface ReconcileObserver<V> {
+  reconciled(result: ReconcileResult<V>): void;
+}
+
+export interface ReconcileResult<V> {
+  readonly view: V;
+  readonly plan: Plan;
+  readonly hasFailed: boolean;
+  readonly seconds: number;
+  /** Returns the objects that were created or changed, as the apiserver has stored them. */
+  readonly written: <T extends KubeObject>(resource: Resource<T>) => T[];
 }
 
 export type OutputVerb = 'create' | 'update' | 'patch' | 'delete' | 'scale' | 'status';

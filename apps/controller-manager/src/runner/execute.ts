@@ -14,6 +14,7 @@ import type {
   UpdateStep,
   Verification,
 } from './plan.ts';
+import { resourceName } from './resource-name.ts';
 import type { UnconfirmedWrites } from './unconfirmed-writes.ts';
 
 export interface ExecutorOptions {
@@ -55,6 +56,7 @@ export class PlanExecution {
    * it, so that there is no conflict.
    */
   readonly #versions = new Map<string, string>();
+  readonly #written: { readonly resource: string; readonly object: KubeObject }[] = [];
   readonly #verified = new Map<string, Promise<void>>();
   readonly #unconfirmed: UnconfirmedWrites;
 
@@ -95,6 +97,12 @@ export class PlanExecution {
   /** Writes only the status of a plan, after a failed step. */
   async status(plan: Plan): Promise<void> {
     for (const step of plan.status ?? []) await this.#subresource(step, 'status');
+  }
+
+  /** Returns the responses to the writes of a resource so far. */
+  written<T extends KubeObject>(resource: Resource<T>): T[] {
+    const name = resourceName(resource);
+    return this.#written.filter((write) => write.resource === name).map(({ object }) => object as T);
   }
 
   async #patch(step: PatchStep): Promise<void> {
@@ -283,6 +291,7 @@ export class PlanExecution {
   }
 
   #wrote(resource: string, object: KubeObject): void {
+    this.#written.push({ resource, object });
     const { uid, resourceVersion } = object.metadata;
     if (uid !== undefined && resourceVersion !== undefined) this.#versions.set(uid, resourceVersion);
     this.#options.expectations.wrote(this.#key, resource, resourceVersion, this.#options.now());

@@ -2,7 +2,8 @@ import { setImmediate } from 'node:timers/promises';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import { keyOf, runWorkers, WorkQueue, type Clock, type QueueObserver, type RestClient } from '@wherry/client';
-import type { Controller, DiscoveredResources, ControllerInput, LiveReader } from './controller.ts';
+import type { Registry } from '@wherry/daemon/metrics';
+import type { Controller, DiscoveredResources, ControllerInput, LiveReader, ReconcileObserver } from './controller.ts';
 import { PlanExecution, isConflictError, StepError, type ExecutorOptions } from './execute.ts';
 import { Expectations, type CachedState } from './expectations.ts';
 import type { Informers } from './informers.ts';
@@ -20,6 +21,7 @@ export interface RunnerOptions {
   readonly say: (component: string, event: PlannedEvent) => void;
   /** Returns the observer for the metrics of a controller's work queue. */
   readonly observeQueue: ((controller: string) => QueueObserver) | undefined;
+  readonly metrics?: Registry | undefined;
   readonly onError: (controller: string, key: string, error: unknown) => void;
   readonly clock: Clock;
 }
@@ -57,6 +59,7 @@ export class ControllerRunner {
   readonly #expectations: Expectations;
   readonly #pace = new CreationPace();
   readonly #executor: ExecutorOptions;
+  readonly #observer: ReconcileObserver<object> | undefined;
   readonly #inputs: ControllerInput[] = [];
   readonly #watched = new Set<string>();
 
@@ -85,6 +88,7 @@ export class ControllerRunner {
       say: (event) => options.say(controller.component, event),
       now: () => options.clock.epochMs(),
     };
+    this.#observer = options.metrics && controller.registerMetrics?.(options.metrics, options.informers);
     for (const source of controller.inputs) this.watch(source);
   }
 
@@ -179,12 +183,14 @@ export class ControllerRunner {
     const { clock } = this.#options;
     const uid = this.#ownerUid(key);
     const before = this.#memoryOf(key);
-    const wanted = await this.#plan(key, undefined);
-    if (wanted === undefined) {
+    const beganMs = clock.monotonicMs();
+    const view = await this.#view(key, undefined);
+    if (view === undefined) {
       this.#memories.delete(key);
       this.#queue.cancelDelay(key);
       return {};
     }
+    const wanted = controller.reconcile(view, clock.epochMs());
     const repeated = unconfirmed.deletionsBefore(wanted);
     const plan =
       repeated.length > 0 ? { delete: repeated, remember: before, requeueAfterMs: expectationPollMs } : wanted;
@@ -193,9 +199,11 @@ export class ControllerRunner {
       (plan.create?.length ? this.#pace.take(key, clock.monotonicMs()) : 0);
     if (waitMs > 0) return { requeueAfterMs: waitMs };
     const execution = new PlanExecution(this.#executor, key, unconfirmed, signal);
+    let hasFailed = false;
     try {
       await execution.run(plan);
     } catch (error) {
+      hasFailed = true;
       if (!(error instanceof StepError) || signal.aborted) throw error;
       const { failure } = error;
       if (controller.memoryAfterFailure)
@@ -205,6 +213,15 @@ export class ControllerRunner {
       if (controller.retryMs === undefined || isConflictError(error)) throw error;
       this.#options.onError(controller.name, key, error);
       return { requeueAfterMs: controller.retryMs };
+    } finally {
+      const seconds = (clock.monotonicMs() - beganMs) / 1000;
+      this.#observer?.reconciled({
+        view,
+        plan,
+        hasFailed,
+        seconds,
+        written: (resource) => execution.written(resource),
+      });
     }
     this.#remember(key, uid, plan.remember);
     return { requeueAfterMs: plan.requeueAfterMs };
@@ -228,14 +245,13 @@ export class ControllerRunner {
   /** Writes a status that reports the failed step. The plan itself is retried after a backoff. */
   async #report(key: string, failure: StepFailure, execution: PlanExecution): Promise<void> {
     if (failure.verb === 'status' || failure.reason === 'Conflict') return;
-    const plan = await this.#plan(key, failure);
-    if (plan !== undefined) await execution.status(plan);
+    const view = await this.#view(key, failure);
+    if (view !== undefined) await execution.status(this.controller.reconcile(view, this.#options.clock.epochMs()));
   }
 
-  async #plan(key: string, failure: StepFailure | undefined): Promise<Plan | undefined> {
-    const { informers, live, clock } = this.#options;
-    const view = await this.controller.view(key, { cache: informers, live, memory: this.#memoryOf(key), failure });
-    return view === undefined ? undefined : this.controller.reconcile(view, clock.epochMs());
+  async #view(key: string, failure: StepFailure | undefined): Promise<object | undefined> {
+    const { informers, live } = this.#options;
+    return this.controller.view(key, { cache: informers, live, memory: this.#memoryOf(key), failure });
   }
 }
 

@@ -1,4 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from '@wherry/daemon/metrics';
+import { registerTerminations, type CountTerminations } from './termination-metrics.ts';
 
 /** The reason for syncing a pod, as in upstream's label `operation_type`. */
 export type PodOperation = 'create' | 'update' | 'sync' | 'kill';
@@ -15,6 +16,7 @@ const storageBuckets = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 15, 25, 50, 120, 300, 600
 
 /** Metrics of the kubelet's own work, with the same names as in upstream. */
 export class KubeletMetrics {
+  readonly countTerminations: CountTerminations;
   readonly #relistDuration: Histogram;
   readonly #relistInterval: Histogram;
   readonly #lastRelist: Gauge;
@@ -32,6 +34,7 @@ export class KubeletMetrics {
   constructor(registry: Registry) {
     const common = (name: string, help: string) => ({ name, help, registers: [registry] });
     const byOperation = { labelNames: ['operation_type'] as const };
+    this.countTerminations = registerTerminations(registry);
     this.#relistDuration = new Histogram(
       common('kubelet_pleg_relist_duration_seconds', 'Duration in seconds for relisting pods in PLEG.'),
     );

@@ -205,6 +205,7 @@ export class PodWorker implements PodHandle {
         if (container === undefined) recordPodEvent(this.parts, this.#pod, type, reason, message);
         else recordContainerEvent(this.parts, this.#pod, container, type, reason, message);
       }
+      this.parts.metrics.countTerminations(this.#reported ?? this.#pod.status, status);
       this.#reported = status;
       this.#measureStart(status);
       if (isStaticPod(this.#pod)) this.parts.staticPodChanged();

@@ -1,5 +1,6 @@
 import type { PodInfo } from '../state/pod-info.ts';
 import type { Profile } from '../framework/profile.ts';
+import type { Stopwatch } from '../framework/stopwatch.ts';
 
 /** An error of a plugin, with upstream's message. */
 export class PluginError extends Error {
@@ -15,6 +16,7 @@ export interface PodAssignment {
   readonly info: PodInfo;
   readonly nodeName: string;
   readonly signal: AbortSignal;
+  readonly stopwatch: Stopwatch;
 }
 
 /**
@@ -23,28 +25,32 @@ export interface PodAssignment {
  */
 export async function prepareBinding(
   profile: Profile,
-  { info, nodeName, signal }: PodAssignment,
+  { info, nodeName, signal, stopwatch }: PodAssignment,
   wait: (work: Promise<void>) => Promise<void>,
 ): Promise<void> {
   for (const stage of ['permit', 'preBind'] as const) {
+    const point = stage === 'permit' ? 'Permit' : 'PreBind';
     for (const plugin of profile[stage]) {
       try {
         const work = plugin[stage]?.(info, nodeName, signal);
         if (work !== undefined) await wait(work);
       } catch (error) {
-        throw new PluginError(stage === 'permit' ? 'Permit' : 'PreBind', plugin.name, error);
+        stopwatch.lap(point, 'Error');
+        throw new PluginError(point, plugin.name, error);
       }
     }
+    stopwatch.lap(point, 'Success');
   }
 }
 
 /** Binds a pod with the first extender or plugin that accepts the task. @throws {BindError} */
-export async function bindPod(profile: Profile, { info, nodeName, signal }: PodAssignment): Promise<void> {
+export async function bindPod(profile: Profile, { info, nodeName, signal, stopwatch }: PodAssignment): Promise<void> {
   const binders = [...profile.external.filter((check) => check.isInterested(info)), ...profile.bind];
   for (const binder of binders) {
     try {
-      if ((await binder.bind?.(info, nodeName, signal)) === true) return;
+      if ((await binder.bind?.(info, nodeName, signal)) === true) return stopwatch.lap('Bind', 'Success');
     } catch (error) {
+      stopwatch.lap('Bind', 'Error');
       throw new BindError('Bind', binder.name, error);
     }
   }

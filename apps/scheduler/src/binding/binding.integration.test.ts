@@ -53,6 +53,8 @@ beforeEach(() => {
       bound: () => undefined,
       decided: () => undefined,
       searchedVictims: () => undefined,
+      queued: () => undefined,
+      stopwatch: () => ({ lap: () => undefined }),
     },
     log,
   });

@@ -22,6 +22,30 @@ export type ClusterEvent =
    */
   | { readonly type: 'storage-changed'; readonly claim: string | undefined };
 
+const eventLabels = {
+  'node-added': 'NodeAdd',
+  'node-removed': 'NodeDelete',
+  'pod-placed': 'AssignedPodAdd',
+  'pod-terminating': 'AssignedPodUpdate',
+  'pod-freed': 'AssignedPodDelete',
+};
+const nodeChangeLabels = {
+  allocatable: 'NodeUpdateNodeAllocatable',
+  features: 'NodeUpdateNodeDeclaredFeature',
+  labels: 'NodeUpdateNodeLabel',
+  taints: 'NodeUpdateNodeTaint',
+  unschedulable: 'NodeUpdateNodeTaint',
+};
+
+/** Returns the name of the most similar event in upstream's metrics. */
+export function eventLabel(event: ClusterEvent): string {
+  if (event.type === 'storage-changed')
+    return event.claim === undefined ? 'PersistentVolumeUpdate' : 'PersistentVolumeClaimUpdate';
+  if (event.type !== 'node-updated') return eventLabels[event.type];
+  const [change] = event.changes;
+  return change === undefined ? 'NodeUpdate' : nodeChangeLabels[change];
+}
+
 /** Returns the changes that matter for scheduling. Most updates of a node are only heartbeats. */
 export function nodeChanges(old: Node, node: Node): Set<NodeChange> {
   const changes = new Set<NodeChange>();

@@ -12,6 +12,7 @@ import {
 } from './plugin.ts';
 import type { PodInfo } from '../state/pod-info.ts';
 import type { Profile } from './profile.ts';
+import type { Stopwatch } from './stopwatch.ts';
 
 export interface NoNodeFound {
   readonly diagnosis: SchedulingDiagnosis;
@@ -34,6 +35,7 @@ export interface SchedulePodOptions {
   readonly random: number;
   /** Scores from plugin files and extenders, by node name. They are added to the scores of the built-in plugins. */
   readonly additionalScores?: ReadonlyMap<string, number> | undefined;
+  readonly stopwatch?: Stopwatch | undefined;
 }
 
 /**
@@ -48,15 +50,22 @@ export function schedulePod(
 ): NodeFound | NoNodeFound {
   const nodeCount = view.nodes.length;
   if (nodeCount === 0) return { diagnosis: { nodeCount, rejections: new Map(), plugins: new Set() } };
+  const { stopwatch } = options;
   const cycle = new CycleState();
-  const prepared = runPreFilter(profile, cycle, info, view);
+  const prepared = runPreFilter(profile, cycle, info, view, stopwatch);
   if ('diagnosis' in prepared)
     return runPostFilter(profile, new FilterAttempt(info, view, cycle, []), prepared, options);
+  stopwatch?.lap('PreFilter', 'Success');
   const attempt = new FilterAttempt(info, view, cycle, prepared.filters);
   const nominated = nominatedNode(attempt, prepared);
-  if (nominated !== undefined) return { node: nominated.name, feasible: [nominated], evaluatedNodes: 0 };
+  if (nominated !== undefined) {
+    stopwatch?.lap('Filter', 'Success');
+    return { node: nominated.name, feasible: [nominated], evaluatedNodes: 0 };
+  }
   const enough = feasibleNodesToFind(nodeCount, profile.percentageOfNodesToScore);
   const { feasible, evaluated, rejections, rejectedBy } = runFilter(prepared, attempt, options.startIndex, enough);
+  // As in upstream, Filter also succeeds if it rejects all nodes.
+  stopwatch?.lap('Filter', 'Success');
   const [first] = feasible;
   if (first === undefined) {
     const plugins = new Set([...rejectedBy, ...prepared.narrowedBy]);
@@ -65,7 +74,7 @@ export function schedulePod(
   }
   if (feasible.length === 1) return { node: first.name, feasible, evaluatedNodes: evaluated };
   const totals = feasible.map((node) => options.additionalScores?.get(node.name) ?? 0);
-  runScore(profile, cycle, { info, view, feasible, totals });
+  runScore(profile, cycle, { info, view, feasible, totals, stopwatch });
   return { node: pickBest(feasible, totals, options.random), feasible, evaluatedNodes: evaluated };
 }
 
@@ -81,6 +90,7 @@ function runPreFilter(
   cycle: CycleState,
   info: PodInfo,
   view: ClusterView,
+  stopwatch: Stopwatch | undefined,
 ): Prepared | { diagnosis: SchedulingDiagnosis } {
   const skipped: Plugin[] = [];
   const narrowedBy: string[] = [];
@@ -99,6 +109,7 @@ function runPreFilter(
         preFilterMessage: answer.rejection.reasons.join(', '),
         plugins: new Set([plugin.name]),
       };
+      stopwatch?.lap('PreFilter', answer.rejection.unresolvable ? 'UnschedulableAndUnresolvable' : 'Unschedulable');
       return { diagnosis };
     }
     narrowedBy.push(plugin.name);
@@ -149,11 +160,13 @@ function runPostFilter(
   profile: Profile,
   attempt: SchedulingAttempt,
   { diagnosis }: { diagnosis: SchedulingDiagnosis },
-  { random }: SchedulePodOptions,
+  { random, stopwatch }: SchedulePodOptions,
 ): NoNodeFound {
   for (const plugin of profile.postFilter) {
     const postFilter = plugin.postFilter?.(attempt, diagnosis, random);
-    if (postFilter !== undefined) return { diagnosis, postFilter };
+    if (postFilter === undefined) continue;
+    stopwatch?.lap('PostFilter', 'best' in postFilter ? 'Success' : 'Unschedulable');
+    return { diagnosis, postFilter };
   }
   return { diagnosis };
 }
@@ -175,21 +188,27 @@ interface Scoring {
   readonly feasible: readonly NodeInfo[];
   /** The sum of all weighted scores of each node. */
   readonly totals: number[];
+  readonly stopwatch: Stopwatch | undefined;
 }
 
-function runScore(profile: Profile, cycle: CycleState, { info, view, feasible, totals }: Scoring): void {
+function runScore(profile: Profile, cycle: CycleState, { info, view, feasible, totals, stopwatch }: Scoring): void {
   const isSkipped = (plugin: Plugin): boolean =>
     profile.preScore.has(plugin) && plugin.preScore?.(cycle, info, feasible, view) === 'skip';
-  for (const { plugin, weight } of profile.score) {
-    if (isSkipped(plugin)) continue;
+  const plugins = profile.score.filter(({ plugin }) => !isSkipped(plugin));
+  stopwatch?.lap('PreScore', 'Success');
+  for (const { plugin, weight } of plugins) {
     const scores = feasible.map((node) => plugin.score?.(cycle, info, node, view) ?? 0);
     plugin.normalizeScores?.(cycle, scores);
     for (let i = 0; i < totals.length; i++) {
       const score = scores[i] as number;
-      if (!(score >= 0 && score <= maxNodeScore)) throw new Error(invalidScoreMessage(plugin.name, score));
+      if (!(score >= 0 && score <= maxNodeScore)) {
+        stopwatch?.lap('Score', 'Error');
+        throw new Error(invalidScoreMessage(plugin.name, score));
+      }
       totals[i] = (totals[i] as number) + weight * score;
     }
   }
+  stopwatch?.lap('Score', 'Success');
 }
 
 export function invalidScoreMessage(plugin: string, score: unknown): string {

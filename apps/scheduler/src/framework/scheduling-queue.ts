@@ -1,8 +1,9 @@
-import type { ClusterEvent } from './cluster-event.ts';
+import { eventLabel, type ClusterEvent } from './cluster-event.ts';
 import { Heap } from './heap.ts';
 import type { Plugin } from './plugin.ts';
 import type { PodInfo } from '../state/pod-info.ts';
 import type { Profiles } from './profile.ts';
+import type { Stopwatch } from './stopwatch.ts';
 
 export type QueueName = 'active' | 'backoff' | 'unschedulable' | 'gated';
 
@@ -33,6 +34,13 @@ export const defaultQueueTiming: QueueTiming = {
   maxBackoffMs: 10_000,
   maxUnschedulableMs: 300_000,
 };
+
+export interface SchedulingQueueMetrics {
+  /** Records that a pod has entered a queue. `event` is upstream's name of the cause. */
+  queued(queue: QueueName, event: string): void;
+  /** Starts to measure extension points of the profile with this schedulerName. */
+  stopwatch(profile: string): Stopwatch;
+}
 
 /** Number of outdated entries that the active queue may always keep. */
 const maxOutdated = 100;
@@ -66,13 +74,15 @@ export class SchedulingQueue {
   readonly #backoff = new Heap<Entry>((a, b) => a.readyMs - b.readyMs);
   readonly #profiles: Profiles;
   readonly #timing: QueueTiming;
+  readonly #metrics: SchedulingQueueMetrics | undefined;
   readonly #counts = { active: 0, backoff: 0, unschedulable: 0, gated: 0 };
 
-  constructor(profiles: Profiles, timing: QueueTiming = defaultQueueTiming) {
+  constructor(profiles: Profiles, timing: QueueTiming = defaultQueueTiming, metrics?: SchedulingQueueMetrics) {
     const { queueSort } = profiles;
     this.#active = new Heap<Entry>((a, b) => queueSort.compare?.(a.pod, b.pod) ?? 0);
     this.#profiles = profiles;
     this.#timing = timing;
+    this.#metrics = metrics;
   }
 
   get counts(): Readonly<Record<QueueName, number>> {
@@ -94,7 +104,7 @@ export class SchedulingQueue {
     };
     this.delete(info.key);
     this.#pods.set(info.key, pod);
-    this.#enqueue(pod, 'active', nowMs);
+    this.#enqueue(pod, 'active', 'UnschedulablePodAdd', nowMs);
   }
 
   /** Updates a pod. `relevant` is false if only its status has changed. */
@@ -104,9 +114,11 @@ export class SchedulingQueue {
     const samePriority = pod.info.priority === info.priority;
     pod.info = info;
     if (!relevant || pod.queue === undefined) return;
-    if (pod.queue === 'gated' || (pod.queue === 'active' && !samePriority)) this.#enqueue(pod, 'active', nowMs);
+    if (pod.queue === 'gated')
+      this.#enqueue(pod, 'active', 'UnschedulablePodUpdatePodSchedulingGatesEliminated', nowMs);
+    else if (pod.queue === 'active' && !samePriority) this.#enqueue(pod, 'active', 'UnschedulablePodUpdate', nowMs);
     // Changes of waiting pods are rare, so they need no queueing hints.
-    else if (pod.queue === 'unschedulable') this.#wake(pod, nowMs);
+    else if (pod.queue === 'unschedulable') this.#wake(pod, 'UnschedulablePodUpdate', nowMs);
   }
 
   /** Removes a pod that has been bound or deleted. */
@@ -141,7 +153,7 @@ export class SchedulingQueue {
     if (this.#pods.get(pod.info.key) !== pod) return;
     pod.failedMs = nowMs;
     pod.rejectedBy = rejectedBy === 'error' ? new Set() : rejectedBy;
-    this.#enqueue(pod, rejectedBy === 'error' ? 'backoff' : 'unschedulable', nowMs);
+    this.#enqueue(pod, rejectedBy === 'error' ? 'backoff' : 'unschedulable', 'ScheduleAttemptFailure', nowMs);
   }
 
   /** Retries the unschedulable pods that an event may help. @returns their number */
@@ -150,7 +162,8 @@ export class SchedulingQueue {
     if (before === 0) return 0;
     for (const [plugin, pods] of this.#rejected) {
       if (event.type === 'pod-placed' && plugin?.followsPlacements !== true) continue;
-      for (const pod of pods) if (plugin?.mayHelp?.(event, pod.info) !== false) this.#wake(pod, nowMs);
+      for (const pod of pods)
+        if (plugin?.mayHelp?.(event, pod.info) !== false) this.#wake(pod, eventLabel(event), nowMs);
     }
     return before - this.#counts.unschedulable;
   }
@@ -158,7 +171,7 @@ export class SchedulingQueue {
   /** Retries an unschedulable pod, regardless of events. */
   retry(key: string, nowMs: number): void {
     const pod = this.#pods.get(key);
-    if (pod?.queue === 'unschedulable') this.#wake(pod, nowMs);
+    if (pod?.queue === 'unschedulable') this.#wake(pod, 'ForceActivate', nowMs);
   }
 
   /** Moves the pods whose backoff has ended to the active queue. */
@@ -166,7 +179,7 @@ export class SchedulingQueue {
     for (let entry = this.#backoff.peek(); entry !== undefined; entry = this.#backoff.peek()) {
       if (isCurrent(entry, 'backoff')) {
         if (entry.readyMs > nowMs) return;
-        this.#enqueue(entry.pod, 'active', nowMs);
+        this.#enqueue(entry.pod, 'active', 'BackoffComplete', nowMs);
       }
       this.#backoff.pop();
     }
@@ -176,7 +189,7 @@ export class SchedulingQueue {
   flushUnschedulable(nowMs: number): void {
     for (const pod of this.#pods.values()) {
       if (pod.queue === 'unschedulable' && nowMs - pod.queuedMs >= this.#timing.maxUnschedulableMs)
-        this.#wake(pod, nowMs);
+        this.#wake(pod, 'UnschedulableTimeout', nowMs);
     }
   }
 
@@ -185,8 +198,8 @@ export class SchedulingQueue {
     return this.#counts.backoff === 0 ? undefined : this.#backoff.peek()?.readyMs;
   }
 
-  #wake(pod: QueuedPod, nowMs: number): void {
-    this.#enqueue(pod, this.#readyMs(pod) > nowMs ? 'backoff' : 'active', nowMs);
+  #wake(pod: QueuedPod, event: string, nowMs: number): void {
+    this.#enqueue(pod, this.#readyMs(pod) > nowMs ? 'backoff' : 'active', event, nowMs);
   }
 
   #readyMs(pod: QueuedPod): number {
@@ -194,10 +207,11 @@ export class SchedulingQueue {
     return pod.failedMs + Math.min(maxBackoffMs, initialBackoffMs * 2 ** Math.min(20, Math.max(0, pod.attempts - 1)));
   }
 
-  #enqueue(pod: QueuedPod, to: QueueName, nowMs: number): void {
-    this.#leave(pod);
+  #enqueue(pod: QueuedPod, to: QueueName, event: string, nowMs: number): void {
     const gated = to === 'active' && this.#isGated(pod.info);
     const queue = gated ? 'gated' : to;
+    if (queue !== pod.queue) this.#metrics?.queued(queue, event);
+    this.#leave(pod);
     pod.queue = queue;
     pod.queuedMs = nowMs;
     this.#counts[queue]++;
@@ -212,8 +226,12 @@ export class SchedulingQueue {
   }
 
   #isGated(info: PodInfo): boolean {
-    const gates = this.#profiles.of(info.pod)?.preEnqueue ?? [];
-    return gates.some((plugin) => plugin.preEnqueue?.(info) !== undefined);
+    const profile = this.#profiles.of(info.pod);
+    if (profile === undefined) return false;
+    const stopwatch = this.#metrics?.stopwatch(profile.schedulerName);
+    const isGated = profile.preEnqueue.some((plugin) => plugin.preEnqueue?.(info) !== undefined);
+    stopwatch?.lap('PreEnqueue', isGated ? 'UnschedulableAndUnresolvable' : 'Success');
+    return isGated;
   }
 
   #rejectorsOf({ info, rejectedBy }: QueuedPod): Iterable<Plugin | undefined> {

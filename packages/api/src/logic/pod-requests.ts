@@ -23,6 +23,16 @@ export function podLimits(pod: Pod): PodResources {
   return podResources(pod, 'limits');
 }
 
+/** Returns the resources by their names in the API, with CPU in cores. */
+export function resourceAmounts({
+  cpuMilli,
+  memoryBytes,
+  ephemeralStorageBytes,
+  other,
+}: PodResources): Record<string, number> {
+  return { cpu: cpuMilli / 1000, memory: memoryBytes, 'ephemeral-storage': ephemeralStorageBytes, ...other };
+}
+
 /**
  * Whether a resize of the pod is not finished: the kubelet has not seen the newest spec yet, or the resize is pending
  * or in progress.
@@ -109,8 +119,14 @@ function podResources(pod: Pod, kind: 'requests' | 'limits'): PodResources {
   }
   raiseToMaximum(sum, initPeak);
   if (pod.spec.resources?.[kind] !== undefined) applyPodLevelResources(sum, pod.spec.resources[kind]);
-  addResourceList(sum, pod.spec.overhead);
+  addResourceList(sum, kind === 'limits' ? overheadOfLimits(pod, sum) : pod.spec.overhead);
   return sum;
+}
+
+/** The overhead raises only the limits that a pod has. */
+function overheadOfLimits({ spec: { overhead = {} } }: Pod, limits: PodResources): Record<string, string> {
+  const amounts = resourceAmounts(limits);
+  return Object.fromEntries(Object.entries(overhead).filter(([name]) => (amounts[name] ?? 0) > 0));
 }
 
 export function isSidecar(container: Container | undefined): boolean {

@@ -238,6 +238,7 @@ export const componentStatuses: Resource<ComponentStatus> = defineResource<Compo
   shortNames: ['cs'],
   namespaced: false,
   schema: ComponentStatus,
+  deprecation: 'v1 ComponentStatus is deprecated in v1.19+',
   verbs: ['get', 'list'],
   stored: false,
   columns: componentStatusColumns,

@@ -1,4 +1,4 @@
-import { kvService } from '../etcd-proto/index.ts';
+import { kvService, maintenanceService } from '../etcd-proto/index.ts';
 import { checkNonNegativeInteger, checkTransaction } from '../interface/check-request.ts';
 import { toEtcdTxn } from '../interface/etcd-conversion.ts';
 import {
@@ -26,11 +26,16 @@ const keysPerPage = 500;
 /** The number of attempts to list the newest revision, which may be compacted while the pages are read. */
 const listAttempts = 3;
 
+export interface ExternalStorage extends Storage {
+  /** Returns the size of the database file of one member. */
+  sizeBytes(): Promise<number>;
+}
+
 /**
  * Connects to an external etcd v3, and returns it as Storage. Resolves when one of the endpoints has answered a
  * linearizable read. @throws {StorageError} `unavailable` @throws {TypeError} for invalid endpoints
  */
-export async function openExternalStore(options: ExternalStoreOptions): Promise<Storage> {
+export async function openExternalStore(options: ExternalStoreOptions): Promise<ExternalStorage> {
   const store = new ExternalStore(options, { ...defaultExternalLimits, ...options.limits });
   try {
     await store.currentRevision('linearizable');
@@ -41,7 +46,7 @@ export async function openExternalStore(options: ExternalStoreOptions): Promise<
   return store;
 }
 
-class ExternalStore implements Storage {
+class ExternalStore implements ExternalStorage {
   readonly #endpointPool: EndpointPool;
   readonly #keys: KeyPrefixer;
   readonly #limits: ExternalLimits;
@@ -133,6 +138,12 @@ class ExternalStore implements Storage {
   async currentRevision(consistency: Consistency = 'linearizable'): Promise<number> {
     this.#throwIfClosed();
     return consistency === 'serializable' ? this.#readRevision(true) : this.#revision.get();
+  }
+
+  async sizeBytes(): Promise<number> {
+    this.#throwIfClosed();
+    const { dbSize } = await this.#endpointPool.call(maintenanceService.status, {}, { isWrite: false });
+    return dbSize;
   }
 
   /** Waits for pending requests, then ends all watches with `closed`. */

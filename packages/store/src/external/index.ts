@@ -1,2 +1,2 @@
-export { openExternalStore } from './external-store.ts';
+export { openExternalStore, type ExternalStorage } from './external-store.ts';
 export { defaultExternalLimits, type ExternalLimits, type ExternalStoreOptions } from './options.ts';

@@ -19,8 +19,6 @@ const probes: ReadonlyMap<string, Probe> = new Map<string, Probe>([
   ['scheduler', () => probe('https://127.0.0.1:10259/healthz')],
 ]);
 
-const deprecated = 'v1 ComponentStatus is deprecated in v1.19+';
-
 /** GET componentstatuses: checks the store and the daemons on this host, like upstream's deprecated API. */
 export async function listComponentStatuses(
   context: RequestContext,
@@ -29,7 +27,6 @@ export async function listComponentStatuses(
 ): Promise<Answer> {
   const view = selectView(context, served);
   const selection = parseSelection(context, served);
-  context.warnings.push(deprecated);
   const all = await Promise.all([...probes.keys()].map((name) => observe(name, registry, served)));
   const named = all.filter(({ key }) => selection.key === undefined || selection.key === key);
   const entries = named.filter((entry) => selection.matches?.(entry) ?? true);
@@ -41,7 +38,6 @@ export async function getComponentStatus(context: RequestContext, registry: Regi
   const view = selectView(context, served);
   const { name } = context.info;
   if (!probes.has(name)) throw notFound(groupResource(served), name);
-  context.warnings.push(deprecated);
   return { ...encodedJsonAnswer(200, view.one(await observe(name, registry, served))), contentType: view.contentType };
 }
 

@@ -69,7 +69,20 @@ export async function matchWebhook(
  * request, and 500 if the call fails.
  * @returns undefined if the call fails and failurePolicy is Ignore
  */
-export async function callAdmissionWebhook(
+export function callAdmissionWebhook(
+  hook: CompiledWebhook,
+  request: AdmissionRequest,
+  registry: ServerRegistry,
+  attributes: VersionedAttributes,
+  mutating: boolean,
+): Promise<WebhookResponse | undefined> {
+  return registry.admissionDurations.webhook.measure(
+    { name: hook.webhook.name, operation: request.operation, type: mutating ? 'admit' : 'validating' },
+    () => requestVerdict(hook, request, registry, attributes, mutating),
+  );
+}
+
+async function requestVerdict(
   { webhook, configuration }: CompiledWebhook,
   request: AdmissionRequest,
   registry: ServerRegistry,

@@ -1,4 +1,5 @@
 // The tests build on each other. They also pass with upstream's daemons, if $WHERRY_UPSTREAM names their folder.
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import {
   configMaps,
@@ -75,7 +76,8 @@ test('a watch is a long-running request until it ends, and only responses to rea
     body: { metadata: { name: 'large', annotations }, template: jobSpec.template },
   });
   await api.request({ method: 'GET', path: `${path}/large` });
-  const { body } = await api.stream({ method: 'GET', path, query: { watch: true } });
+  const { body } = await api.stream({ method: 'GET', path, query: { watch: 'true' } });
+  await once(body, 'data');
   const watch = { verb: 'WATCH', resource, scope: 'namespace' };
   await expectSum(api, 'apiserver_longrunning_requests', watch, 1);
   body.on('error', () => undefined).destroy();
@@ -169,7 +171,7 @@ test('a preemption counts its victims, and a pod has resources until it ends', a
   const spec = { nodeSelector: { name: 'one' }, containers: [{ name: 'main', image: 'example', resources }] };
   await api.resource(priorityClasses).create({ metadata: { name: 'high' }, value: 100 });
   await createPod('low', { ...spec, nodeName: 'one', terminationGracePeriodSeconds: 0 });
-  await eventually(() => createPod('high', { ...spec, priorityClassName: 'high' }));
+  await createPod('high', { ...spec, priorityClassName: 'high' });
   await expectSum(scheduler, 'scheduler_preemption_victims_sum', {}, 1);
   await expectPoint('PostFilter', 'Success');
   await eventually(async () => {

@@ -99,6 +99,11 @@ function watchNames(resource: string): () => string[] {
 const raw = (method: string, path: string, body = '') => rawRequest(plane.kubeconfig, method, path, body);
 const names = async (resource: string): Promise<string[]> => (await ok(['get', resource, '-o', 'name'])).split('\n');
 
+test('the apiserver reports the size of etcd’s database', async () => {
+  const metrics = await ok(['get', '--raw', '/metrics']);
+  expect(metrics).toMatch(/^apiserver_storage_size_bytes\{storage_cluster_id="etcd-0"\} [1-9]/m);
+});
+
 test('objects can be created, listed in pages, changed and deleted', async () => {
   const list = {
     apiVersion: 'v1',

@@ -10,6 +10,7 @@ import {
 } from '@wherry/api';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { sumOf } from '@wherry/harness/metrics';
 import { eventually } from '@wherry/harness/wait';
 import { configMap } from '../testing/objects.ts';
 import { RawClient } from '../testing/raw-client.ts';
@@ -99,6 +100,16 @@ test('an API whose server is missing is reported as unavailable, until it is del
   expect(await metrics()).not.toContain('MadeUp');
   await client.resource(apiServices).delete(`v1.${group}`);
   await eventually(async () => expect(await metrics()).not.toContain(group));
+});
+
+test('the size of a response is measured after compression', async () => {
+  const path = '/api/v1/namespaces/default/secrets';
+  const body = { metadata: { name: 'large' }, stringData: { text: 'x'.repeat(200_000) } };
+  await cluster.client.request({ method: 'POST', path, body });
+  await raw.send('GET', `${path}/large`, { headers: { 'accept-encoding': 'gzip' } });
+  const bytes = sumOf(await metrics(), 'apiserver_response_sizes_sum', { resource: 'secrets' });
+  expect(bytes).toBeGreaterThan(100);
+  expect(bytes).toBeLessThan(10_000);
 });
 
 test('no text of a client becomes a label', async () => {

@@ -2,7 +2,7 @@ import { decode } from '@wherry/apimachinery';
 import { describe, expect, test } from 'vitest';
 import { Pod } from '../types/core/pod.ts';
 import { isPodActive, isPodAvailable, isPodReady, isPodTerminal } from './conditions.ts';
-import { podQosClass, podRequests, withResourcesDuringResize } from './pod-requests.ts';
+import { podLimits, podQosClass, podRequests, withResourcesDuringResize } from './pod-requests.ts';
 import { podTemplateHash, samePodTemplate } from './pod-template-hash.ts';
 import { findUntoleratedTaint, toleratesTaint } from './scheduling.ts';
 
@@ -38,6 +38,12 @@ describe('pod requests', () => {
       resources: { requests: { cpu: '2' } },
     };
     expect(podRequests(pod({ spec })).cpuMilli).toBe(2250);
+  });
+
+  test('the overhead raises a limit, but does not create one', () => {
+    const containers = [{ name: 'a', resources: { limits: { cpu: '1' } } }];
+    const spec = { containers, overhead: { cpu: '250m', memory: '1Mi' } };
+    expect(podLimits(pod({ spec }))).toMatchObject({ cpuMilli: 1250, memoryBytes: 0 });
   });
 
   test('the QoS class depends on requests and limits', () => {

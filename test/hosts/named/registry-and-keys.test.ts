@@ -10,6 +10,8 @@ import { answerOf, kubectlOf, tryWherry, waitMs, wherryOk } from './machine.ts';
 const kubectl = kubectlOf('dev');
 const image = 'localhost:5000/app';
 const onFirstNode = (...args: string[]) => wherryOk('node', 'exec', 'dev-1', '--', ...args);
+const publishedRegistry = () =>
+  kubectl('get', 'configmap/local-registry-hosting', '--namespace=kube-public', '--output=jsonpath={.data.*}');
 
 async function runPod(name: string, spec: object = {}): Promise<void> {
   await kubectl(
@@ -38,6 +40,10 @@ beforeAll(async () => {
 afterAll(async () => {
   registry?.kill();
   await wherryOk('down', '--name=dev');
+});
+
+test('the cluster publishes its registry', async () => {
+  expect(await publishedRegistry()).toBe('host: "localhost:5000"');
 });
 
 test("nodes pull from the machine's localhost, which no pod reaches", async () => {
@@ -72,4 +78,5 @@ test('the port can be closed, and cannot be one of the nodes', async () => {
   expect((await tryWherry('up', '--name=dev', '--registry-port=6443')).stderr).toContain('use the port 6443');
   await wherryOk('up', '--name=dev', '--registry-port=0');
   await expect(onFirstNode('docker', 'pull', image)).rejects.toThrow('connection refused');
+  await expect(publishedRegistry()).rejects.toThrow('NotFound');
 });

@@ -19,6 +19,7 @@ import { type ClusterRecord, readCluster, writeCluster, withMachineLock } from '
 import { kubeconfigOf, lockCluster, NamedCluster } from './named-cluster.ts';
 import { startNetworkKeeper } from './network-keeper.ts';
 import { memoryProblems, nameProblems } from './plan.ts';
+import { publishRegistry } from './publish-registry.ts';
 import { registryPortProblems } from './registry-relay.ts';
 import { clearDisk } from './remove-disk.ts';
 import { startNodes, thisInstallation } from './start-nodes.ts';
@@ -44,6 +45,7 @@ export async function upNamed(request: ClusterRequest): Promise<string> {
   if ((await findNewAdminGroup(plane.paths, admin)) !== undefined) await plane.wherry(['maintain']);
   cluster.writeKubeconfig(plane);
   const kubeconfig = await withMachineLock(() => mergeIntoUserKubeconfig(kubeconfigOf(name)));
+  await publishRegistry(admin, cluster.record.registryPort, progress);
   if (isNew) await progress.step('cluster DNS answers', () => waitForAddOn(admin, 'dns', { timeoutMs: dnsTimeoutMs }));
   return nextSteps(cluster, kubeconfig);
 }

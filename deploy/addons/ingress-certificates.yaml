@@ -154,6 +154,11 @@ spec:
   matchConditions:
     - name: not-a-challenge
       expression: request.namespace != 'wherry-certificates'
+    - name: not-a-challenge-of-cert-manager
+      expression: >-
+        !object.metadata.?labels[?'acme.cert-manager.io/http01-solver'].hasValue() ||
+        object.spec.?rules.orValue([]).exists(rule,
+        rule.?http.?paths.orValue([]).exists(path, !path.?path.orValue('').startsWith('/.well-known/acme-challenge/')))
     - name: served-by-traefik
       expression: >-
         object.spec.?ingressClassName.or(object.metadata.?annotations[?'kubernetes.io/ingress.class']).orValue('') in ['', 'traefik']

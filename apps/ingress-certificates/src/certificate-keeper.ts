@@ -8,7 +8,7 @@ import {
 import { type Clock, type EventRecorder, formatTime, type RestClient, systemClock } from '@wherry/client';
 import type { DaemonContext } from '@wherry/daemon';
 import { describeOrderError } from './core/order-error.ts';
-import { planCertificates, withAttempt } from './core/plan.ts';
+import { findClockError, planCertificates, withAttempt } from './core/plan.ts';
 import { type AcmeState, decodeSecret, encodeSecret } from './core/secret-format.ts';
 import type { Site } from './core/sites.ts';
 import type { OrderResult, PlaceOrder } from './order/traefik-client.ts';
@@ -79,8 +79,9 @@ export class CertificateKeeper {
     if (next === undefined) return Math.min(wakeAtMs - nowMs, repeatEventsMs);
 
     this.#unsaved = await this.#order(next, records, accounts, signal);
-    const { certificate, error } = this.#unsaved;
-    if (certificate === undefined) {
+    const { certificate } = this.#unsaved;
+    const error = certificate === undefined ? this.#unsaved.error : findClockError(certificate, nowMs);
+    if (certificate === undefined || error !== undefined) {
       log.warn({ host: next, reason: error }, 'the order of a certificate failed');
       await writeStatus(client, withAttempt(status, next, this.#clock.epochMs(), error));
       return 0;

@@ -174,6 +174,19 @@ test('a second namespace can use a host only with the annotation, and with right
   await eventually(() => expect(attempt(cluster.client)).rejects.toThrow(message));
   await expect(attempt(tenant, shared)).rejects.toThrow(message);
   await attempt(cluster.client, shared);
+  const solve = (path: string) => {
+    const metadata = {
+      name: 'solver',
+      namespace: 'kube-public',
+      labels: { 'acme.cert-manager.io/http01-solver': 'true' },
+    };
+    const paths = [
+      { path, pathType: 'Exact' as const, backend: { service: { name: 'solver', port: { number: 80 } } } },
+    ];
+    return tenant.resource(ingresses).create({ metadata, spec: { rules: [{ host: 'a.test', http: { paths } }] } });
+  };
+  await expect(solve('/')).rejects.toThrow(message);
+  await solve('/.well-known/acme-challenge/token');
   await cluster.client.resource(ingresses).delete('a.test', { namespace: 'default' });
   await eventually(() => attempt(tenant));
 });

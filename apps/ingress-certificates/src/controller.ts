@@ -46,8 +46,7 @@ export async function runController(options: Omit<KeeperOptions, 'events'>, sign
   });
   const keeper = new CertificateKeeper({ ...options, events });
   const reconcile = (task: string) => {
-    const ofUsers = ingresses.store.list().filter(({ metadata }) => metadata.namespace !== servingNamespace);
-    const all = [...ofUsers, ...routes.store.list().map(asIngress)];
+    const all = [...ingresses.store.list(), ...routes.store.list().map(asIngress)];
     return task === 'hosts' ? recordHosts(client, all, signal) : keeper.reconcile(sitesOf(all), signal);
   };
   const work = async (): Promise<void> => {

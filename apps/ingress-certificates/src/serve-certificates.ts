@@ -8,8 +8,13 @@ import type { Plan } from './core/plan.ts';
 const { servingNamespace: namespace, name } = ingressCertificates;
 const managedBy = 'app.kubernetes.io/managed-by';
 const apply = { type: 'apply', namespace, fieldManager: name, force: true } as const;
-/** For the route of challenges: the highest priority that Traefik accepts on every architecture. */
-const annotations = { 'traefik.ingress.kubernetes.io/router.priority': String(2 ** 31 - 1_001) };
+/** These annotations are for the route of challenges. */
+const annotations = {
+  // Traefik accepts no higher priority on some architectures.
+  'traefik.ingress.kubernetes.io/router.priority': String(2 ** 31 - 1_001),
+  // A route with TLS would conflict with the TLSOption of the host. Traefik would then stop checking client certificates.
+  'traefik.ingress.kubernetes.io/router.entrypoints': 'web',
+};
 
 /**
  * Gives Traefik the certificates, as TLS Secrets that one Ingress names. Traefik uses them for the routes of all

@@ -6,7 +6,7 @@ import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import type { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Cluster, makeCluster } from '../../harness/hosts/cluster.ts';
+import { type Cluster, loadPeerImage, makeCluster } from '../../harness/hosts/cluster.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { peerImage } from '../../harness/hosts/peers.ts';
@@ -36,7 +36,6 @@ async function enable(...flags: string[]): Promise<string> {
   const result = await plane.wherry(['addon', 'enable', 'ingress', '--timeout=5m', ...flags], {
     timeoutMs: 2 * slowMs,
   });
-  console.log(result.stderr);
   expect(result).toMatchObject({ code: 0 });
   return result.stderr;
 }
@@ -79,7 +78,12 @@ beforeAll(async () => {
   hosts = await startHosts(2);
   [plane, worker] = hosts.all as [Host, Host];
   dns = new DnsServer(hosts.folder, plane.address.replace(/\d+$/, '254'));
-  await dns.serve({ www: plane.address, later: plane.address, elsewhere: hosts.outside.address });
+  await dns.serve({
+    www: plane.address,
+    later: plane.address,
+    closed: plane.address,
+    elsewhere: hosts.outside.address,
+  });
   authority = await startAuthority(hosts.folder, dns);
   for (const host of hosts.all) await host.ok(['sh', '-c', `echo nameserver ${dns.address} > /etc/resolv.conf`]);
   await Promise.all(hosts.all.map(loadTraefikImage));
@@ -111,10 +115,21 @@ test('a refused name, and one that resolves elsewhere, are explained and stop no
   await expectEvent('elsewhere', 'connection refused');
   serials['later'] = await eventually(() => visit('later'), slowMs);
   const { stdout } = await plane.wherry(['why', 'ingress/elsewhere']);
-  console.log(stdout, await plane.wherry(['why', '-A']), await plane.wherry(['doctor']));
   expect(stdout).toContain(`resolves to ${hosts.outside.address}`);
   expect(await plane.wherryOk(['addon', 'list'])).toContain('no certificate for ');
   await kubectl('delete ingress refused elsewhere');
+});
+
+test('a site keeps requiring client certificates during its order', async () => {
+  const spec = { clientAuth: { clientAuthType: 'RequireAnyClientCert' } };
+  const option = { apiVersion: 'traefik.io/v1alpha1', kind: 'TLSOption', metadata: { name: 'closed' }, spec };
+  await kubectl('create -f -', JSON.stringify(option));
+  const annotation = 'traefik.ingress.kubernetes.io/router.tls.options=default-closed@kubernetescrd';
+  await kubectl(`create ingress closed --rule=closed.example.com/*=web:80 --annotation=${annotation}`);
+  await expectEvent('closed', 'CertificateIssued');
+  expect(await system('logs --tail=-1 -l app.kubernetes.io/name=traefik')).not.toMatch(/different TLS options/i);
+  await eventually(() => expect(visit('closed')).rejects.toThrow(/certificate required|bad certificate/));
+  await kubectl('delete ingress closed');
 });
 
 test('another namespace cannot take a host', async () => {
@@ -135,7 +150,6 @@ test('wrong credentials are reported, and their correction brings a wildcard by 
   serials['nas.home'] = await eventually(() => visit('nas.home'), slowMs);
   await expectSameCertificates();
   const logs = await system('logs --tail=-1 -l app.kubernetes.io/name');
-  console.log(logs);
   expect(logs).toContain('DNS update failed');
   const visible = [warnings, whileWrong, logs, await kubectl('get configmaps,pods,events -A -o json')].join();
   for (const secret of [wrongSecret, dns.credentials.RFC2136_TSIG_SECRET, 'PRIVATE KEY'])
@@ -164,6 +178,7 @@ test('a restore brings back the same certificates', () =>
     await kubectl('delete node host2');
     await plane.wherryOk(['backup', backup]);
     await plane.wherryOk(['reset', '--force']);
+    await loadPeerImage([plane]);
     await plane.wherryOk(['restore', backup, `--container-runtime=${plane.runtimeEndpoint}`]);
   }));
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { type Certificate, planCertificates, type Situation, withAttempt } from './plan.ts';
+import { type Certificate, findClockError, planCertificates, type Situation, withAttempt } from './plan.ts';
 import { encodeSecret } from './secret-format.ts';
 
 const day = 86_400_000;
@@ -27,6 +27,18 @@ test('a name that keeps failing is tried four times in the first hour, and daily
     status = withAttempt(plan({ status, nowMs }).status, 'a.test', nowMs, 'refused');
   }
   expect(minutes).toEqual([0, 1, 6, 21, 81, 201, 441, 921, 2361, 3801]);
+});
+
+test('an authority that is away is asked every quarter of an hour', () => {
+  const status = { ...plan().status, certificates: [{ name: 'a.test', attempts: 20 }] };
+  expect(plan({ status: withAttempt(status, 'a.test', day, 'get directory at') }).wakeAtMs).toBe(day + 900_000);
+});
+
+test('a clock that is far ahead causes one order a day', () => {
+  const [issued, nowMs] = [certificate('a.test'), 70 * day];
+  expect(findClockError(issued, day)).toBeUndefined();
+  const status = withAttempt(plan().status, 'a.test', nowMs, findClockError(issued, nowMs));
+  expect(plan({ status, stored: [issued], nowMs })).toMatchObject({ served: [issued], wakeAtMs: nowMs + day });
 });
 
 test('the owner can end a pause, but an Ingress that is created again cannot', () => {

@@ -46,6 +46,8 @@ const maxReported = 500;
 /** Let's Encrypt allows five failures for a name in an hour, and one a day in the long run. */
 const pauseMinutes = [1, 5, 15, 60, 120, 240, 480];
 const dayMs = 86_400_000;
+const maxPauseWhileAwayMs = 15 * 60_000;
+const clockError = 'the new certificate is already due for renewal; check the clocks of the nodes';
 
 /** Decides which certificates Traefik serves, and which one is ordered next. */
 export function planCertificates(situation: Situation): Plan {
@@ -88,11 +90,22 @@ export function withAttempt(status: AcmeStatus, name: string, nowMs: number, err
   const certificates = status.certificates.map((one) => {
     if (one.name !== name) return one;
     const { attempts = 0 } = one;
-    const minutes = pauseMinutes[attempts];
-    const retryAt = formatTime(nowMs + (minutes === undefined ? dayMs : minutes * 60_000));
+    const retryAt = formatTime(nowMs + pauseMs(attempts, error));
     return { ...one, attempts: attempts + 1, retryAt, error: error ?? one.error };
   });
   return { ...status, certificates };
+}
+
+/** Returns an error if the clock is so far ahead that each new certificate would be replaced at once. */
+export function findClockError(issued: Certificate, nowMs: number): string | undefined {
+  return nowMs >= Math.max(renewalTimeMs(issued), issued.notBeforeMs + dayMs / 2) ? clockError : undefined;
+}
+
+function pauseMs(attempts: number, error = ''): number {
+  const minutes = error === clockError ? undefined : pauseMinutes[attempts];
+  const usualMs = minutes === undefined ? dayMs : minutes * 60_000;
+  // An authority that is away counts no attempts.
+  return error.startsWith('get directory') ? Math.min(usualMs, maxPauseWhileAwayMs) : usualMs;
 }
 
 /** Names with a certificate come before new hosts, so that new hosts neither displace nor delay a renewal. */

@@ -10,12 +10,13 @@ const ingress = (host: string, spec = {}, metadata = {}): Ingress => ({
 const route = (spec: unknown) => asIngress({ metadata: { name: 'one' }, spec });
 const hostsOf = (...ingresses: Ingress[]) => sitesOf(ingresses).map(({ host }) => host);
 
-test('a host needs no certificate if it has a Secret, another class, or the annotation', () => {
+test('a host needs no certificate if it has a Secret, another class or the annotation, or routes a challenge', () => {
   expect(
     hostsOf(
       ingress('plain.test'),
       ingress('tls.test', { tls: [{ hosts: ['tls.test'] }, { hosts: ['other.test'], secretName: 'other' }] }),
       ingress('secret.test', { tls: [{ hosts: ['*.test'], secretName: 'own' }] }),
+      ingress('solver.test', {}, { labels: { 'acme.cert-manager.io/http01-solver': 'true' } }),
       ingress('nginx.test', { ingressClassName: 'nginx' }),
       ingress('private.test', {}, { annotations: { 'wherry.io/acme': 'false' } }),
     ),

@@ -1,8 +1,14 @@
 import type { Ingress } from '@wherry/api';
-import { acmeHostsOf, hasTraefikClass, hostsOf, namesSecretFor } from '@wherry/api/ingress-certificates';
+import {
+  acmeHostsOf,
+  hasTraefikClass,
+  hostsOf,
+  isChallengeRoute,
+  secretsByHost,
+} from '@wherry/api/ingress-certificates';
 import { isDns1123Subdomain, isMap, isWildcardDns1123Subdomain, type KubeObject } from '@wherry/apimachinery';
 
-/** The add-on's definition of this kind has no schema for `spec`. */
+/** The owner can replace the definition of this kind, so `spec` may have any content. */
 export interface IngressRoute extends KubeObject {
   readonly spec?: unknown;
 }
@@ -31,13 +37,9 @@ export function asIngress(route: IngressRoute): Ingress {
 export function sitesOf(ingresses: readonly Ingress[]): Site[] {
   const served = servedByAge(ingresses);
   const keyOf = ({ metadata }: Ingress, host: string): string => `${metadata.namespace}/${host}`;
-  // Several Ingresses can share the Secret that one of them names, as the solvers of cert-manager do.
+  // Several Ingresses can share the Secret that one of them names.
   const withSecret = new Set(
-    served.flatMap((ingress) =>
-      hostsOf(ingress)
-        .filter((host) => namesSecretFor(ingress, host))
-        .map((host) => keyOf(ingress, host)),
-    ),
+    served.flatMap((ingress) => [...secretsByHost(ingress).keys()].map((host) => keyOf(ingress, host))),
   );
   return served.flatMap((object) =>
     acmeHostsOf(object)
@@ -61,7 +63,9 @@ export function namespacesByHost(ingresses: readonly Ingress[]): Record<string, 
 
 function servedByAge(ingresses: readonly Ingress[]): Ingress[] {
   const createdMs = ({ metadata }: Ingress): number => Date.parse(metadata.creationTimestamp ?? '');
-  return ingresses.filter(hasTraefikClass).toSorted((a, b) => createdMs(a) - createdMs(b));
+  return ingresses
+    .filter((one) => hasTraefikClass(one) && !isChallengeRoute(one))
+    .toSorted((a, b) => createdMs(a) - createdMs(b));
 }
 
 function hostsInRule(rule: string): string[] {

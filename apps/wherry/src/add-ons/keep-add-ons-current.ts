@@ -81,7 +81,7 @@ async function valuesFor(
     ...before,
     dnsAddress: dnsAddress ?? before?.dnsAddress,
     volumeFolder: volumeFolder ?? before?.volumeFolder,
-    images: { ...before?.images, ...Object.fromEntries(images) },
+    images: imageOf === undefined ? { ...before?.images } : Object.fromEntries(images),
   };
 }
 
@@ -108,13 +108,14 @@ export async function applyAddOn(
   }
   if (addOn.name === 'shared' && values.sharedExport === undefined)
     return { messages: ['its export is not recorded; run "wherry addon enable shared"'], failed: true };
+  // Traefik logs errors if it starts before its kinds are served.
+  if (addOn.name === 'ingress') await installTraefikKinds(client);
   const withGatewayApi = addOn.name === 'ingress' && (await canServeGatewayApi(client));
   const manifest = renderManifest(addOn, readChosenManifest(addOn, values), { ...values, withGatewayApi });
   const { objects, ...outcome } = await updateAddOn(client, manifest, { addOn, record, force });
   // Without a record, the next call still recognizes the objects of an earlier version.
   const isUnfinished = outcome.failed && record.applied === undefined;
   if (!isUnfinished) await recordIfChanged(client, addOn, record, { values, objects });
-  if (addOn.name === 'ingress' && objects.length > 0) await installTraefikKinds(client);
   return outcome;
 }
 

@@ -17,6 +17,8 @@ export const ingressCertificates = {
   failedReason: 'CertificateFailed',
 } as const;
 
+type TlsEntry = NonNullable<Ingress['spec']['tls']>[number];
+
 export interface AcmeSettings {
   readonly email: string;
   /** URL of the authority's directory. */
@@ -77,7 +79,7 @@ export function acmeRecordOf({ data = {} }: Pick<ConfigMap, 'data'>): AcmeRecord
   return { settings: parse('settings'), status: parse('status'), problem: data['problem'] };
 }
 
-/** Returns a sentence about a failed order, or undefined if none has failed. */
+/** Returns a sentence about a failed order, or undefined if none has failed. `why` reads it from events. */
 export function describeFailedOrder({ name, notAfter, error }: CertificateStatus): string | undefined {
   if (error === undefined) return undefined;
   if (notAfter === undefined) return `no certificate for ${name}: ${error}`;
@@ -86,13 +88,14 @@ export function describeFailedOrder({ name, notAfter, error }: CertificateStatus
 
 /** Whether a name in a certificate is valid for a host. A wildcard stands for one label. */
 export function coversHost(name: string, host: string): boolean {
-  return name === host || name === host.replace(/^[^.]+/, '*');
+  return name === host || name === wildcardOf(host);
 }
 
 /** Returns the name of the certificate that serves a host. */
 export function certificateNameFor(host: string, { dns }: Pick<AcmeSettings, 'dns'>): string {
   const domains = dns?.domains ?? [];
-  return domains.includes(host) ? host : (domains.find((name) => coversHost(name, host)) ?? host);
+  const wildcard = wildcardOf(host);
+  return domains.includes(host) ? host : (domains.find((name) => name === wildcard) ?? host);
 }
 
 /** Whether the add-on `ingress` serves an Ingress or an IngressRoute. */
@@ -104,17 +107,34 @@ export function hostsOf({ spec }: Ingress): string[] {
   return [...new Set(spec?.rules?.flatMap(({ host }) => host || []))];
 }
 
-/** Whether an Ingress names a Secret with the certificate for a host. An entry without hosts is for all of them. */
-export function namesSecretFor({ spec }: Ingress, host: string): boolean {
-  return (spec?.tls ?? []).some(
-    ({ secretName, hosts = [] }) =>
-      Boolean(secretName) && (hosts.length === 0 || hosts.some((name) => coversHost(name, host))),
+/** Returns the entry of `spec.tls` with the Secret of each host that has one. An entry without hosts is for all. */
+export function secretsByHost(ingress: Ingress): Map<string, TlsEntry> {
+  const entries = (ingress.spec?.tls ?? []).filter(({ secretName }) => secretName);
+  const forAll = entries.find(({ hosts = [] }) => hosts.length === 0);
+  const byName = new Map(entries.flatMap((entry) => (entry.hosts ?? []).map((name) => [name, entry] as const)));
+  const result = new Map<string, TlsEntry>();
+  for (const host of hostsOf(ingress)) {
+    const entry = byName.get(host) ?? byName.get(wildcardOf(host)) ?? forAll;
+    if (entry !== undefined) result.set(host, entry);
+  }
+  return result;
+}
+
+/** Whether an Ingress only routes a challenge, for this add-on or for cert-manager. */
+export function isChallengeRoute({ metadata: { namespace, labels } }: Ingress): boolean {
+  return (
+    namespace === ingressCertificates.servingNamespace || labels?.['acme.cert-manager.io/http01-solver'] === 'true'
   );
 }
 
 /** Returns the hosts of an Ingress that ask for an ACME certificate. */
 export function acmeHostsOf(ingress: Ingress): string[] {
-  if (!hasTraefikClass(ingress) || ingress.metadata.annotations?.[ingressCertificates.annotation] === 'false')
-    return [];
-  return hostsOf(ingress).filter((host) => !namesSecretFor(ingress, host));
+  const isExcluded = ingress.metadata.annotations?.[ingressCertificates.annotation] === 'false';
+  if (isExcluded || !hasTraefikClass(ingress) || isChallengeRoute(ingress)) return [];
+  const secrets = secretsByHost(ingress);
+  return hostsOf(ingress).filter((host) => !secrets.has(host));
+}
+
+function wildcardOf(host: string): string {
+  return host.replace(/^[^.]+/, '*');
 }

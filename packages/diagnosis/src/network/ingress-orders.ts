@@ -4,9 +4,8 @@ import {
   certificateNameFor,
   coversHost,
   describeFailedOrder,
-  hostsOf,
   ingressCertificates,
-  namesSecretFor,
+  secretsByHost,
 } from '@wherry/api/ingress-certificates';
 import { type ClusterView, eventTimeMs } from '../cluster-view.ts';
 import { type Fault, faultOf } from '../finding.ts';
@@ -27,7 +26,6 @@ interface Site {
 
 /** Checks the certificates that the add-on `ingress` orders by ACME. */
 export function* checkOrders(view: ClusterView, ingress: Ingress): Iterable<Fault> {
-  if (ingress.metadata.namespace === ingressCertificates.servingNamespace) return;
   const acme = view.snapshot.ingresses?.acme;
   const withSecret = hostsWithSecret(view, ingress.metadata.namespace);
   for (const host of acmeHostsOf(ingress).filter((one) => !withSecret.has(one))) {
@@ -40,7 +38,7 @@ export function* checkOrders(view: ClusterView, ingress: Ingress): Iterable<Faul
 
 /** The Ingresses of a namespace share the Secret that one of them names for a host. */
 function hostsWithSecret(view: ClusterView, namespace: string | undefined): ReadonlySet<string> {
-  const hostsIn = (ingress: Ingress) => hostsOf(ingress).filter((host) => namesSecretFor(ingress, host));
+  const hostsIn = (ingress: Ingress) => [...secretsByHost(ingress).keys()];
   return view.once(
     `hosts with a Secret in ${namespace}`,
     () => new Set(view.list('Ingress', namespace).flatMap(hostsIn)),

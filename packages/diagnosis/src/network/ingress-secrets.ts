@@ -1,5 +1,5 @@
 import type { Ingress } from '@wherry/api';
-import { coversHost, hostsOf, namesSecretFor } from '@wherry/api/ingress-certificates';
+import { coversHost, secretsByHost } from '@wherry/api/ingress-certificates';
 import type { ClusterView } from '../cluster-view.ts';
 import { type Fault, faultOf } from '../finding.ts';
 import { certificateCommands, note } from '../repairs/commands.ts';
@@ -15,10 +15,8 @@ export function* checkSecretContents(view: ClusterView, ingress: Ingress): Itera
   const certificates = secretNamesOf(ingress).map(factsOf);
   // A controller chooses among all certificates of the Ingress, so each of them must be known.
   if (!certificates.every((one) => one !== undefined)) return;
-  for (const host of hostsOf(ingress)) {
+  for (const [host, { secretName = '', hosts = [] }] of secretsByHost(ingress)) {
     if (certificates.some((one) => defectOf(one, host, nowMs) === undefined)) continue;
-    const { secretName = '', hosts = [] } =
-      ingress.spec.tls?.find((one) => namesSecretFor({ ...ingress, spec: { tls: [one] } }, host)) ?? {};
     const facts = factsOf(secretName);
     if (facts === undefined) continue;
     // If spec.tls does not list the host, it may be meant for plain HTTP.

@@ -35,9 +35,15 @@ export function givenHttpsFlags(given: Given): FlagName[] {
 }
 
 /** Returns the values after a command. Flags that it does not have keep their earlier values. */
-export function chooseHttps(given: Given, before: HttpsValues): HttpsValues {
+export function chooseHttps(given: Given, before: HttpsValues, warn: (message: string) => void): HttpsValues {
   const redirectsHttp = given.changed('redirect-http') ? given.flags['redirect-http'] : before.redirectsHttp;
-  return { acme: chooseAcme(given, before.acme), redirectsHttp };
+  const acme = chooseAcme(given, before.acme);
+  if (before.acme !== undefined && acme === undefined) {
+    warn('the other --acme flags are reset too; give them again when you turn certificates on');
+    if (redirectsHttp) warn('HTTP is still redirected to HTTPS; turn that off with --redirect-http=false');
+  } else if (before.acme !== undefined && acme?.server !== before.acme.server)
+    warn(`the new authority replaces all certificates; --acme-server=${before.acme.server} brings them back`);
+  return { acme, redirectsHttp };
 }
 
 function chooseAcme(given: Given, before: AcmeSettings | undefined): AcmeSettings | undefined {

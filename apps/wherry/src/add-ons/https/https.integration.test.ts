@@ -49,7 +49,8 @@ test('turning HTTPS off gives the add-on its first state', async () => {
   const plain = await workloads();
   await enable(email, '--redirect-http');
   expect(await workloads()).toHaveLength(2);
-  expect(await enable('--acme-email=', '--redirect-http=false')).toMatchObject(success);
+  expect((await enable('--acme-email=')).err).toContain('turn that off with --redirect-http=false');
+  expect(await enable('--redirect-http=false')).toMatchObject(success);
   expect(await workloads()).toEqual(plain);
 });
 

@@ -125,7 +125,8 @@ wherry addon enable dns --force-conflicts`,
     const warn = (message: string): void => err(`Warning: ${message}\n`);
     let given: ManifestValues = {};
     if (isShared) given = { sharedExport: await prepareExport(client, addOn, flags, warn) };
-    if (isIngress) given = chooseHttps(invocation, (await readAddOnRecords(client))(addOn.name).applied?.values ?? {});
+    if (isIngress)
+      given = chooseHttps(invocation, (await readAddOnRecords(client))(addOn.name).applied?.values ?? {}, warn);
     await requireDnsCredentials(client, given);
     const chosen = withNeededAddOn(addOn);
     for (const { name } of chosen.toReversed()) await recordAddOnChoice(client, name, true);

@@ -139,7 +139,7 @@ export class LeaderElector {
 
   async #claimLease(caller: AbortSignal, timeoutMs: number): Promise<boolean> {
     const { identity } = this.#options;
-    const limit = deadline(caller, timeoutMs, () => new Error(`the lease could not be renewed within ${timeoutMs} ms`));
+    const limit = deadline(caller, timeoutMs, () => new Error('the lease could not be renewed in time'));
     const { signal } = limit;
     try {
       // A leader updates the Lease that it wrote last, without reading it again. If another candidate has changed the

@@ -7,7 +7,7 @@ export {
   remoteCommandProtocols,
   type ChannelProtocol,
 } from './channels.ts';
-export { SpdyConnection, SpdyStream } from './spdy/connection.ts';
+export { lingerMs, SpdyConnection, SpdyStream } from './spdy/connection.ts';
 export type { SpdyHeaders } from './spdy/header-block.ts';
 export { SpdyError } from './spdy/frames.ts';
 export {

@@ -262,6 +262,16 @@ describe.each(runtimeNames)('%s', (name) => {
     expect(output()).toEqual(['x'.repeat(10_000), 'oh\n']);
   });
 
+  test('a command that fails after the end of its input is no success', async () => {
+    const { id } = await startPod('sleep 1000');
+    const command = ['sh', '-c', 'sleep 2; exit 5'];
+    const onlyInput = { input: true, output: false, error: false, tty: false };
+    expect(await runtime.exec(id, command, onlyInput, client('x').streams)).toBe(5);
+    // containerd hangs up the terminal, so the exit code can be that of SIGHUP.
+    const terminal = { ...onlyInput, output: true, tty: true };
+    expect([5, 129]).toContain(await runtime.exec(id, command, terminal, client('x').streams));
+  });
+
   test('a client attaches to the input of a container', async () => {
     const { id } = await startPod('read line; echo got $line', { stdin: true, stdinOnce: true });
     await runtime.attach(id, { input: true, output: true, error: true, tty: false }, client('this\n').streams);

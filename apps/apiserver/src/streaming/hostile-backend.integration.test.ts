@@ -92,7 +92,7 @@ const answers = {
   'an error': [`HTTP/1.1 404 Not Found\r\n${bodies('no such thing')}`, 404],
   'a redirect': [`HTTP/1.1 302 Found\r\nLocation: https://127.0.0.1:1/elsewhere\r\n${bodies('')}`, 302],
   'a 101 without a protocol': ['HTTP/1.1 101 Switching Protocols\r\n\r\n', 500],
-  'a response that is not HTTP': ['SSH-2.0-hello\r\n', 503],
+  'a response that is not HTTP': ['SSH-2.0-hello\r\n', 500],
 } as const;
 
 test.each(Object.entries(answers))(

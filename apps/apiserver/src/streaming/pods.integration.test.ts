@@ -333,8 +333,21 @@ test('a command ends if the client or the kubelet disconnects', async () => {
   const second = await exec({ command: 'x', stdin: 'true', stdout: 'true' });
   await once(second, 'message');
   const closed = once(second, 'close');
+  let status = '';
+  second.on('message', (data: Buffer) => (status += data.toString('utf8', 1)));
   upgraded[1]!.destroy();
   await closed;
+  expect(JSON.parse(status)).toMatchObject({
+    status: 'Failure',
+    message: 'Internal error occurred: the connection to the kubelet ended before the command',
+  });
+});
+
+test('a failed connection to the kubelet has the message after which clients try again', async () => {
+  kubelet.once('connection', (socket: Duplex) => socket.destroy());
+  const error = await refusal(exec({ command: 'x', stdout: 'true' }));
+  expect(error.code).toBe(500);
+  expect(error.message).toMatch(/^error dialing backend: /);
 });
 
 test('if the kubelet rejects an upgrade, the client receives the kubelet’s error', async () => {

@@ -1,7 +1,8 @@
 import { STATUS_CODES, type ClientRequest, type IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { internalError, serviceUnavailable } from '@wherry/apimachinery';
+import { internalError, statusError } from '@wherry/apimachinery';
 import { freeRelayedChunks } from '@wherry/daemon/free-memory';
+import { lingerMs } from '@wherry/streaming';
 import { forwardedResponseHeaders } from './forwarded-headers.ts';
 
 /** The response of a backend that has not upgraded the connection. */
@@ -58,7 +59,8 @@ export async function awaitUpgrade(sent: ClientRequest, what: string): Promise<U
       (error: Error) => reject(internalError(`${what} did not complete its response: ${error.message}`)),
     );
   });
-  sent.once('error', (error) => reject(serviceUnavailable(`error trying to reach ${what}: ${error.message}`)));
+  // Clients recognize upstream's message, and try again.
+  sent.once('error', (error) => reject(statusError(500, 'InternalError', `error dialing backend: ${error.message}`)));
   sent.end();
   return promise;
 }
@@ -89,18 +91,30 @@ export function switchingProtocolsResponse(reply: IncomingMessage): string {
   return `${lines.join('\r\n')}\r\n\r\n`;
 }
 
-/** Forwards all bytes in both directions. Resolves when one of the connections is closed. */
+/**
+ * Forwards all bytes in both directions. Resolves when the client's connection is closed. If the backend closes first,
+ * the client can still read the rest.
+ */
 export function connectStreams(client: Duplex, backend: Duplex, stopping: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
+    let lingering: NodeJS.Timeout | undefined;
     const end = () => {
+      clearTimeout(lingering);
       stopping.removeEventListener('abort', end);
       client.destroy();
       backend.destroy();
       resolve();
     };
+    client.once('close', end);
+    backend.once('close', () => {
+      if (client.destroyed) return;
+      lingering = setTimeout(end, lingerMs);
+      client.unpipe(backend);
+      client.resume();
+      client.end();
+    });
     for (const socket of [client, backend]) {
-      socket.on('error', end);
-      socket.once('close', end);
+      socket.on('error', () => socket.destroy());
       socket.on('data', freeRelayedChunks);
       const { setTimeout: setIdle } = socket as { setTimeout?: (ms: number, onIdle: () => void) => void };
       setIdle?.call(socket, streamIdleMs, end);

@@ -53,6 +53,8 @@ export async function bridgeWebSocketToSpdy(
     if (stdout) outputs.push([stdout, channelNumbers.stdout]);
     if (stderr) outputs.push([stderr, channelNumbers.stderr]);
     await Promise.all(outputs.map(([from, to]) => copyToEnd(from, channels.writer(to))));
+    // kubectl takes a session that ends without a status for a success.
+    if (!error.readableDidRead) throw new Error('the connection to the kubelet ended before the command');
     channels.close();
   } catch (error) {
     const status = {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Duplex } from 'node:stream';
-import { expect, test } from 'vitest';
-import { SpdyConnection, type SpdyStream } from './connection.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { lingerMs, SpdyConnection, type SpdyStream } from './connection.ts';
 import { SpdySession } from './session.ts';
 
 test('other streams go on after one has ended with a full buffer', async () => {
@@ -19,4 +19,15 @@ test('other streams go on after one has ended with a full buffer', async () => {
   transport.push(Buffer.concat([peer.data(status.id, 2, true)!, Buffer.from('ok')]));
   expect(String(await once(streams[1]!, 'data'))).toBe('ok');
   connection.destroy();
+});
+
+test('a server that has finished gives its client a limited time to read the rest', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const transport = new Duplex({ read() {}, write: (_chunk, _encoding, done) => done() });
+  new SpdyConnection('server', transport).close();
+  vi.advanceTimersByTime(60_000);
+  expect(transport.destroyed).toBe(false);
+  vi.advanceTimersByTime(lingerMs);
+  expect(transport.destroyed).toBe(true);
 });

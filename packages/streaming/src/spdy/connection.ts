@@ -12,6 +12,11 @@ const maxFrameBytes = 32 * 1024;
 const windowUpdateBytes = 32 * 1024;
 const replyTimeoutMs = 30_000;
 const closeTimeoutMs = 5_000;
+/**
+ * Time for a client to read the rest of the output, after the server has written it. Go's clients send pings, and a
+ * ping to a closed socket makes the kernel drop the data that is not sent. The client takes that for a success.
+ */
+export const lingerMs = 600_000;
 
 /** A SPDY connection over an upgraded HTTP connection (the transport). If one of them closes, the other closes too. */
 export class SpdyConnection {
@@ -56,7 +61,7 @@ export class SpdyConnection {
   close(): void {
     if (this.closed) return;
     this.#transport.end(this.#session.goAway());
-    const closeTimer = setTimeout(() => this.#transport.destroy(), closeTimeoutMs);
+    const closeTimer = setTimeout(() => this.#transport.destroy(), this.#isClient ? closeTimeoutMs : lingerMs);
     closeTimer.unref();
     this.#transport.once('close', () => clearTimeout(closeTimer));
   }

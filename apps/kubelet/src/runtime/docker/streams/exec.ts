@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type Docker from 'dockerode';
 import type { StreamOptions, ClientStreams } from '../../container-runtime.ts';
+import { RuntimeUnavailableError } from '../../runtime-error.ts';
 import { writeToClient } from '../../write-to-client.ts';
 import { openStream } from '../engine/docker-client.ts';
 import { LogFrameSplitter } from './log-frames.ts';
@@ -20,19 +21,25 @@ const attachDetachKeys = '%FF';
 export async function execWithStreams(
   container: Docker.Container,
   command: readonly string[],
-  { input, output, error, tty }: StreamOptions,
+  { input, error, tty }: StreamOptions,
   client: ClientStreams,
 ): Promise<number> {
   const exec = await container.exec({
     Cmd: [...command],
     AttachStdin: input,
-    AttachStdout: output,
+    // Without an output stream, Docker would not wait for the command.
+    AttachStdout: true,
     AttachStderr: error,
     Tty: tty,
     ...(tty ? { DetachKeys: execDetachKeys } : {}),
   });
-  await connectStreams(await exec.start({ hijack: true, stdin: input, Tty: tty }), exec, tty, client);
-  return (await exec.inspect()).ExitCode ?? 0;
+  const stream = await exec.start({ hijack: true, stdin: input, Tty: tty });
+  // At the end of a terminal's input, Docker would end the session while the command runs.
+  client.stdin?.pipe(stream, { end: !tty });
+  await connectStreams(stream, exec, tty, client);
+  const { ExitCode: exitCode } = await exec.inspect();
+  if (exitCode === null) throw new RuntimeUnavailableError('the connection to Docker ended before the command');
+  return exitCode;
 }
 
 /** dockerode's attach() is not used, because it cannot send `attachDetachKeys`, which is not valid text. */
@@ -46,6 +53,7 @@ export async function attach(docker: Docker, id: string, options: StreamOptions,
   });
   // At the end of the client's input, Docker closes the input of a container with stdinOnce and without a terminal. For
   // other containers, it ends the session and leaves their input open, as upstream's runtimes do.
+  client.stdin?.pipe(stream);
   await connectStreams(stream, docker.getContainer(id), options.tty, client);
 }
 
@@ -63,7 +71,6 @@ async function connectStreams(
   client.disconnected.addEventListener('abort', disconnect, { once: true });
   try {
     if (client.disconnected.aborted) disconnect();
-    client.stdin?.pipe(stream);
     await forward(stream, tty, client);
   } finally {
     client.disconnected.removeEventListener('abort', disconnect);

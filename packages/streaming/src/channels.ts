@@ -1,5 +1,9 @@
 import { Readable, Writable } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { lingerMs } from './spdy/connection.ts';
+
+/** Options for servers of channels. By default, ws gives a slow client only 30 seconds for the rest of the output. */
+export const webSocketOptions = { noServer: true, perMessageDeflate: false, closeTimeout: lingerMs };
 
 /** Channel numbers of the streams of exec and attach. */
 export const channelNumbers = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4 } as const;

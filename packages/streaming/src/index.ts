@@ -6,6 +6,7 @@ export {
   portForwardProtocols,
   remoteCommandProtocols,
   type ChannelProtocol,
+  webSocketOptions,
 } from './channels.ts';
 export { lingerMs, SpdyConnection, SpdyStream } from './spdy/connection.ts';
 export type { SpdyHeaders } from './spdy/header-block.ts';

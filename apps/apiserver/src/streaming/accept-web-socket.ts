@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { webSocketOptions } from '@wherry/streaming';
 import { WebSocketServer, type WebSocket } from 'ws';
 
 /** Maximum size of a message. It is larger than a SPDY frame, and than the input that kubectl sends at once. */
@@ -7,10 +8,9 @@ const maxMessageBytes = 4 * 1024 * 1024;
 
 const chosen = new WeakMap<IncomingMessage, string>();
 const server = new WebSocketServer({
-  noServer: true,
+  ...webSocketOptions,
   clientTracking: false,
   maxPayload: maxMessageBytes,
-  perMessageDeflate: false,
 });
 server.on('headers', (headers, request) => {
   const protocol = chosen.get(request);

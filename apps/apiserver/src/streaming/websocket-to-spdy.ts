@@ -34,7 +34,10 @@ export async function bridgeWebSocketToSpdy(
   const spdy = new SpdyConnection('client', backend);
   const cut = () => client.terminate();
   stopping.addEventListener('abort', cut, { once: true });
-  channels.onClose(() => spdy.destroy());
+  channels.onClose(() => {
+    stopping.removeEventListener('abort', cut);
+    spdy.destroy();
+  });
   try {
     const open = async (type: string) => ignoreErrors(await spdy.open({ [streamTypeHeader]: type }));
     const error = await open('error');
@@ -69,7 +72,6 @@ export async function bridgeWebSocketToSpdy(
     channels.send(channelNumbers.error, Buffer.from(JSON.stringify({ ...status, message })));
     channels.close();
   } finally {
-    stopping.removeEventListener('abort', cut);
     spdy.close();
   }
 }

@@ -11,6 +11,7 @@ import {
   SpdyConnection,
   type ChannelProtocol,
   type SpdyStream,
+  webSocketOptions,
 } from '@wherry/streaming';
 import { WebSocketServer } from 'ws';
 import { HttpError } from './http-error.ts';
@@ -37,9 +38,8 @@ export function upgradeKind(request: IncomingMessage): UpgradeKind {
 /** Upgrades HTTP connections to WebSocket or SPDY. */
 export class Upgrader {
   readonly #webSockets = new WebSocketServer({
-    noServer: true,
+    ...webSocketOptions,
     maxPayload: maxMessageBytes,
-    perMessageDeflate: false,
     handleProtocols: (_offered, request) => this.#chosenProtocols.get(request) || false,
   });
   readonly #chosenProtocols = new WeakMap<IncomingMessage, string>();

@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { kubectl, checkoutRoot } from '../../harness/programs.ts';
+import { kubectl, checkoutRoot, wherry } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
 import { dashboardSeries } from './dashboard-series.ts';
 import { type ContainerSample, cpuSecondsAt, sampleContainer } from './docker-stats.ts';
+import { panelTitles, panelValues } from './wherry-dashboard.ts';
 import {
   evaluatedRules,
   installPrometheus,
@@ -91,6 +92,44 @@ test.each([
     return found.map(({ labels }) => labels[label]);
   };
   await eventually(async () => expect(await shown()).toEqual([label === 'pod' ? 'busy' : 'worker']), 180_000);
+});
+
+/** The lowest and the highest value of each panel of Wherry's dashboard, in a healthy cluster with one host. */
+const healthyRanges: Readonly<Record<string, readonly [min: number, max: number]>> = {
+  'Daemons up': [1, 1],
+  'Daemons down': [0, 0],
+  'Restarts in 24 hours': [0, 0],
+  'Store members with a leader': [1, 1],
+  'Store usage': [1e-6, 0.1],
+  'Next certificate expires in': [30, 366],
+  'Hosts whose backup fails': [0, 0],
+  'Fullest volumes': [1e-6, 1],
+  'API requests by status code': [0, 1000],
+  'Disk syncs of the store, 99th percentile': [1e-6, 10],
+  CPU: [1e-6, 2],
+  Memory: [1e7, 2e9],
+  'Event loop utilization': [1e-6, 0.9],
+  'Longest event loop delay': [0, 10],
+};
+const backupPanel = 'Age of the last backup';
+
+test.each(panelTitles.filter((title) => title !== backupPanel))('the panel "%s" has healthy values', async (title) => {
+  const [min, max] = healthyRanges[title]!;
+  await eventually(async () => {
+    const values = await panelValues(title);
+    expect(Math.min(...values)).toBeGreaterThanOrEqual(min);
+    expect(Math.max(...values)).toBeLessThanOrEqual(max);
+  });
+});
+
+test('the dashboard shows the age of a backup only when there is one', async () => {
+  await expect(panelValues(backupPanel)).rejects.toThrow('no data');
+  const startMs = Date.now();
+  await ok(wherry, ['settings', 'set', 'backup.interval=24h']);
+  await ok(wherry, ['backup', '--scheduled']);
+  const [ageSeconds] = await eventually('the backup is scraped', () => panelValues(backupPanel));
+  expect(ageSeconds).toBeGreaterThan(0);
+  expect(ageSeconds).toBeLessThan((Date.now() - startMs) / 1000);
 });
 
 test('the rules are valid, and the only alert is about the pod that needs more CPU than its limit', async () => {

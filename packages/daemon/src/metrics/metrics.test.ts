@@ -17,6 +17,20 @@ test('all daemons have the metrics of processes that dashboards show', async () 
   expect(text).toMatch(/^process_start_time_seconds \d/m);
 });
 
+test('the time in which the event loop is blocked counts once as busy', async () => {
+  const registry = createMetrics();
+  const busyMs = async (): Promise<number> => {
+    const [line] = await lines(registry, 'wherry_event_loop_busy_seconds_total');
+    return Number(line?.split(' ')[1]) * 1000;
+  };
+  const startMs = performance.now();
+  const beforeMs = await busyMs();
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+  const countedMs = (await busyMs()) - beforeMs;
+  expect(countedMs).toBeGreaterThan(45);
+  expect(countedMs).toBeLessThan(performance.now() - startMs);
+});
+
 test('a work queue has the metrics of client-go', async () => {
   const registry = new Registry();
   const queue = queueMetrics(registry)('pods');

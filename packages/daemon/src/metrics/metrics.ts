@@ -61,7 +61,8 @@ export function leaderMetric(registry: Registry, name: string): (leads: boolean)
 }
 
 function collectProcessMetrics(registry: Registry): void {
-  // The default precision of 10 ms would wake an idle daemon a hundred times a second.
+  // The default precision of 10 ms would wake an idle daemon a hundred times a second. The reported delays include
+  // this interval, and docs/monitoring/wherry-dashboard.json subtracts it.
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 200 });
   // No dashboard shows these metrics, and some of them are gauges with the names of counters.
   for (const { name } of registry.getMetricsAsArray())
@@ -74,6 +75,15 @@ function collectProcessMetrics(registry: Registry): void {
     registers: [registry],
     collect() {
       this.set(process.getActiveResourcesInfo().length);
+    },
+  });
+  new Counter({
+    name: 'wherry_event_loop_busy_seconds_total',
+    help: 'Total time in which the event loop was not waiting for events.',
+    registers: [registry],
+    collect() {
+      this.reset();
+      this.inc(performance.eventLoopUtilization().active / 1000);
     },
   });
 }

@@ -10,6 +10,7 @@ import {
 } from '@wherry/api';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { sumOf } from '@wherry/harness/metrics';
 import { eventually } from '@wherry/harness/wait';
 import { configMap } from '../testing/objects.ts';
 import { RawClient } from '../testing/raw-client.ts';
@@ -85,6 +86,9 @@ test('an API whose server is missing is reported as unavailable, until it is del
   });
   await eventually(async () => expect(await valueOf(`aggregator_unavailable_apiservice{name="v1.${group}"}`)).toBe(1));
   expect(await valueOf('aggregator_unavailable_apiservice{name="v1.apps"}')).toBe(0);
+  // The failure of another server does not use up the error budget of this one.
+  expect((await raw.send('GET', `/apis/${group}/v1/things`)).status).toBe(503);
+  expect(await metrics()).not.toContain('code="503"');
   const path = `/apis/apiregistration.k8s.io/v1/apiservices/v1.${group}/status`;
   for (const status of ['True', 'False']) {
     const body = { status: { conditions: [{ type: 'Available', status, reason: 'MadeUp' }] } };
@@ -96,6 +100,16 @@ test('an API whose server is missing is reported as unavailable, until it is del
   expect(await metrics()).not.toContain('MadeUp');
   await client.resource(apiServices).delete(`v1.${group}`);
   await eventually(async () => expect(await metrics()).not.toContain(group));
+});
+
+test('the size of a response is measured after compression', async () => {
+  const path = '/api/v1/namespaces/default/secrets';
+  const body = { metadata: { name: 'large' }, stringData: { text: 'x'.repeat(200_000) } };
+  await cluster.client.request({ method: 'POST', path, body });
+  await raw.send('GET', `${path}/large`, { headers: { 'accept-encoding': 'gzip' } });
+  const bytes = sumOf(await metrics(), 'apiserver_response_sizes_sum', { resource: 'secrets' });
+  expect(bytes).toBeGreaterThan(100);
+  expect(bytes).toBeLessThan(10_000);
 });
 
 test('no text of a client becomes a label', async () => {
@@ -126,7 +140,7 @@ test('a client without rights adds no series for resources', async () => {
   anonymous.close();
   const text = await metrics();
   expect(text).toMatch(/^apiserver_request_total\{verb="LIST",.*resource="",.*code="403"\} 1$/m);
-  expect(text).not.toContain('resource="cronjobs"');
+  expect(text).not.toMatch(/verb=.*resource="cronjobs"/);
 });
 
 test('the series of a custom resource are removed with its definition', async () => {

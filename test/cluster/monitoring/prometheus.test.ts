@@ -100,16 +100,16 @@ const healthyRanges: Readonly<Record<string, readonly [min: number, max: number]
   'Daemons down': [0, 0],
   'Restarts in 24 hours': [0, 0],
   'Store members with a leader': [1, 1],
+  'Store members down': [0, 0],
   'Store usage': [1e-6, 0.1],
   'Next certificate expires in': [30, 366],
   'Hosts whose backup fails': [0, 0],
   'Fullest volumes': [1e-6, 1],
   'API requests by status code': [0, 1000],
   'Disk syncs of the store, 99th percentile': [1e-6, 10],
-  CPU: [1e-6, 2],
+  'CPU cores': [1e-6, 2],
   Memory: [1e7, 2e9],
   'Event loop utilization': [1e-6, 0.9],
-  'Longest event loop delay': [0, 10],
 };
 const backupPanel = 'Age of the last backup';
 

@@ -61,8 +61,7 @@ export function leaderMetric(registry: Registry, name: string): (leads: boolean)
 }
 
 function collectProcessMetrics(registry: Registry): void {
-  // The default precision of 10 ms would wake an idle daemon a hundred times a second. The reported delays include
-  // this interval, and docs/monitoring/wherry-dashboard.json subtracts it.
+  // The default precision of 10 ms would wake an idle daemon a hundred times a second.
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 200 });
   // No dashboard shows these metrics, and some of them are gauges with the names of counters.
   for (const { name } of registry.getMetricsAsArray())

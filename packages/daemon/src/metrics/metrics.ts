@@ -76,4 +76,13 @@ function collectProcessMetrics(registry: Registry): void {
       this.set(process.getActiveResourcesInfo().length);
     },
   });
+  new Counter({
+    name: 'wherry_event_loop_busy_seconds_total',
+    help: 'Total time in which the event loop was not waiting for events.',
+    registers: [registry],
+    collect() {
+      this.reset();
+      this.inc(performance.eventLoopUtilization().active / 1000);
+    },
+  });
 }

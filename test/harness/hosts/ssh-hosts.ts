@@ -162,6 +162,7 @@ async function startSshd(host: Host, authorizedKey: string): Promise<string> {
   });
   const lines = parts.filter(([, path]) => existsSync(path)).map((words) => words.join(' '));
   lines.push('HostKey /etc/ssh/key', 'AuthorizedKeysFile /etc/ssh/authorized_keys', 'PasswordAuthentication no');
+  lines.push('Subsystem sftp internal-sftp');
   writeFileSync(onHost('/etc/ssh/sshd_config'), `${lines.join('\n')}\n`);
   const hostKey = await createKey(onHost('/etc/ssh/key'));
   const env = { LD_LIBRARY_PATH: globSync(`${sshd}/lib/*-linux-gnu`).join(':') };

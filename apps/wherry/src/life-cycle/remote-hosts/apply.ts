@@ -13,7 +13,7 @@ import { type HostMessage, mergeMessages } from './host-messages.ts';
 import { configureHosts } from './host-settings.ts';
 import { type FoundHost, readHostState } from './host-state.ts';
 import type { HostsFile } from './hosts-file.ts';
-import { type ApplyOptions, type Plan, planHosts } from './plan.ts';
+import { type ApplyOptions, type Plan, planHosts, taintAdvice } from './plan.ts';
 import { onEachHost, runOnHost, type SshAccess } from './ssh.ts';
 import { readTarball } from './tarball.ts';
 import { upgradeHosts } from './upgrade-hosts.ts';
@@ -45,7 +45,8 @@ export async function applyPlan({ cluster, kubeconfig }: HostsFile, plan: Plan):
   } finally {
     for (const warning of mergeMessages(warnings)) progress.warn(warning);
   }
-  return `\nAll hosts are up to date. To use the cluster, run:\n\n  export KUBECONFIG=${shellWord(kubeconfig)}\n`;
+  const usage = `To use the cluster, run:\n\n  export KUBECONFIG=${shellWord(kubeconfig)}\n`;
+  return `\nAll hosts are up to date. ${usage}${taintAdvice(plan)}`;
 }
 
 /** Writes the administrator's kubeconfig to a path that has passed `checkKubeconfig`. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import type { FoundHost } from './host-state.ts';
-import { planHosts } from './plan.ts';
+import { planHosts, taintAdvice } from './plan.ts';
 import { SudoPassword } from './sudo.ts';
 
 const [old, current] = ['0.9.0-a', '0.10.0-b'];
@@ -51,6 +51,14 @@ test('the first control plane creates the cluster, unless another one has it or 
   expect(plan(empty('a'), member('b'))).toBe('none b, join a');
   const begun = member('b', {}, { complete: false, store: { state: 'new', initialCluster: [] } });
   expect(plan(empty('a'), begun)).toBe('init b, join a');
+});
+
+test('only the new control planes of a cluster without workers get advice about their taint', () => {
+  const advise = (...hosts: FoundHost[]) => taintAdvice(planHosts(hosts, [tarball], cluster));
+  expect(advise(empty('a'), empty('b'))).toContain('wherry taint nodes a b node-role.kubernetes.io/control-plane-');
+  expect(advise(member('a'), empty('b'))).toContain('wherry taint nodes b node-role');
+  expect(advise(member('a', { running: [old] }))).toBe('');
+  expect(advise(empty('a'), empty('w'))).toBe('');
 });
 
 test('an upgrade continues wherever it was interrupted, with control planes first', () => {

@@ -1,4 +1,6 @@
+import { shellWord } from '@wherry/basics';
 import { failOnProblems } from '../../checks/host-checks.ts';
+import { controlPlaneLabel } from '../../config/host.ts';
 import { isNewerVersion } from '../../daemons/managers/versions.ts';
 import { mergeMessages } from './host-messages.ts';
 import { changedNames, fixedDifferences, planSettings, type SettingChanges } from './host-settings.ts';
@@ -70,6 +72,15 @@ export function planHosts(
   );
   if (options.installMissing === true) failOnProblems(installMissingProblems(hosts));
   return { hosts, first, options, warnings: settingsWarnings(hosts, cluster) };
+}
+
+/** Returns a paragraph for the user if a cluster without workers gets new control planes, and otherwise no text. */
+export function taintAdvice({ hosts }: Plan): string {
+  const added = hosts.filter(({ action }) => action === 'init' || action === 'join');
+  if (added.length === 0 || hosts.some(({ role }) => role === 'worker')) return '';
+  const names = added.map(({ nodeName }) => shellWord(nodeName)).join(' ');
+  const command = `wherry taint nodes ${names} ${controlPlaneLabel}-`;
+  return `\nThe file lists no workers. To let your pods run on the new control planes, run:\n\n  ${command}\n`;
 }
 
 function installMissingProblems(hosts: readonly PlannedHost[]): string[] {

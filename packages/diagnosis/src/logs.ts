@@ -4,6 +4,7 @@ import type { ClusterView } from './cluster-view.ts';
 import { logKey } from './snapshot.ts';
 
 const shownLines = 5;
+const recentWarningMs = 120_000;
 const failure =
   /\b(error|fatal|panic|emerg|failed|cannot|can't|could not|unable to|refused|denied|forbidden|unauthorized|timed out|not found|no such|no response|bad address|unreachable|not set)\b(?!=|":)|[a-z](error|exception):/i;
 const variable = '\\b([A-Z][A-Z0-9_]{2,60})\\b';
@@ -19,6 +20,12 @@ export function logOf(view: ClusterView, pod: Pod, container: string): readonly 
 
 export function failuresIn(log: readonly string[]): string[] {
   return log.filter((line) => failure.test(line) && !isSimulationNotice(line));
+}
+
+/** Whether a line is a past warning in the format of Wherry's add-ons. Each restart of an apiserver leaves some. */
+export function isOldWarning(view: ClusterView, line: string): boolean {
+  const time = /^\{"level":40,"time":"([^"]+)"/.exec(line)?.[1];
+  return view.ageMs(time) > recentWarningMs;
 }
 
 export function isSimulationNotice(line: string): boolean {

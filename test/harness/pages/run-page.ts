@@ -8,8 +8,8 @@ import { type Recording, recordIfAsked } from './record-output.ts';
 import { PageShell, type Reader } from './shell.ts';
 import { missingLine } from './shown-output.ts';
 
-/** Images may take long to build on a busy machine. */
-const blockTimeoutMs = 420_000;
+/** Images and upgrades of several hosts take long on a busy machine. */
+const blockTimeoutMs = 900_000;
 const defaultWaitMs = 90_000;
 const pollMs = 250;
 

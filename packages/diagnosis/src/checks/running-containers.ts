@@ -1,7 +1,7 @@
 import type { Container, Pod } from '@wherry/api';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, noteOn, type Fault } from '../finding.ts';
-import { failuresIn, isSimulationNotice, logEvidence, logOf } from '../logs.ts';
+import { failuresIn, isOldWarning, isSimulationNotice, logEvidence, logOf } from '../logs.ts';
 import { explainAddresses } from '../network/clients.ts';
 import { stockServerOf } from '../network/stock-servers.ts';
 import { commandOn } from '../repairs/commands.ts';
@@ -82,7 +82,7 @@ function explainErrors(view: ClusterView, pod: Pod, running: RunningContainer): 
     });
   }
   const lastLines = log.slice(-5);
-  const lastFailure = failuresIn(lastLines).at(-1);
+  const lastFailure = failuresIn(lastLines).findLast((line) => !isOldWarning(view, line));
   if (lastFailure === undefined || lastLines.some(isSimulationNotice)) return undefined;
   return faultOf(pod, {
     level: 'note',

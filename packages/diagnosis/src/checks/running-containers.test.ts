@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diagnose, readSnapshot } from '../index.ts';
+import { examine, readSnapshot } from '../index.ts';
 
 const startedAt = '2026-01-01T00:00:00Z';
 const nowMs = Date.parse('2026-01-01T01:00:00Z');
@@ -22,5 +22,5 @@ test.for([
   const get = (path: string) => Promise.resolve({ metadata: {}, items: path.includes('/pods?') ? [pod] : [] });
   const snapshot = await readSnapshot(get, { nowMs });
   const logs = { 'kube-system/dns/app': [JSON.stringify({ level, time, msg: 'list or watch failed' })] };
-  expect(diagnose({ ...snapshot, logs }).map(({ reason }) => reason)).toEqual(reasons);
+  expect(examine({ ...snapshot, logs }).notes.map(({ reason }) => reason)).toEqual(reasons);
 });

@@ -9,6 +9,8 @@ const replacements: readonly { find: RegExp | string; show: string }[] = [
   { find: new RegExp(`${home}/state`, 'g'), show: '/var/lib/wherry' },
   { find: new RegExp(`${home}/log`, 'g'), show: '/var/log/wherry' },
   { find: new RegExp(home, 'g'), show: '/etc/wherry' },
+  // The reader's folder in docs/first-week.md.
+  { find: /\/srv\/wherry-cluster-\d+\/cluster\b/g, show: '/home/you/cluster' },
   // The home folder, name and address in scripts/sandbox, and the addresses of simulated hosts.
   { find: '/var/lib/home', show: '/root' },
   { find: /(?<!pod )\bsandbox(?![a-z])/g, show: 'desktop' },

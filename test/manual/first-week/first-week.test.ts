@@ -42,6 +42,7 @@ beforeAll(async () => {
   folder = join(hosts.folder, 'cluster');
   const KUBECONFIG = join(folder, 'admin.kubeconfig');
   vi.stubEnv('KUBECONFIG', KUBECONFIG);
+  vi.stubEnv('no_proxy', '*');
   const { environment } = readerHere(join(hosts.folder, 'bin'));
   reader = {
     cwd: folder,

@@ -7,7 +7,7 @@ import type { Controller, DiscoveredResources, ControllerInput, LiveReader, Reco
 import { PlanExecution, isConflictError, StepError, type ExecutorOptions } from './execute.ts';
 import { Expectations, type CachedState } from './expectations.ts';
 import type { Informers } from './informers.ts';
-import type { StepFailure, Plan, PlannedEvent, UpdateStep } from './plan.ts';
+import type { StepFailure, PlannedEvent, UpdateStep } from './plan.ts';
 import { resourceName } from './resource-name.ts';
 import { CreationPace } from './creation-pace.ts';
 import { UnconfirmedWritesByKey, type UnconfirmedWrites } from './unconfirmed-writes.ts';

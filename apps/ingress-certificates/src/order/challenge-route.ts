@@ -4,7 +4,7 @@ import { createServer, get, type IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { endpointSlices, ingresses } from '@wherry/api';
 import { ingressCertificates } from '@wherry/api/ingress-certificates';
-import { joinHostPort, retry } from '@wherry/basics';
+import { retry } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 
 interface Listener {

@@ -101,6 +101,22 @@ describe('on hosts without a cloud, a Service of type LoadBalancer', () => {
     await remove('web');
   });
 
+  test('gets a warning if another load balancer replaces its address', async () => {
+    await using _running = await startHosts();
+    await create('contested', 80);
+    await eventually(async () => expect(await addressOf('contested')).toBe('127.0.0.1'));
+    const status = { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } };
+    await api.client
+      .resource(services)
+      .patch('contested', { status }, { type: 'merge', subresource: 'status', ...inDefault });
+    await eventually(async () =>
+      expect((await eventsOf('contested')).join()).toMatch(
+        /LoadBalancerConflict: .*wherry addon disable load-balancer/,
+      ),
+    );
+    await remove('contested');
+  });
+
   test('has its address when the program runs as a process, with a leader election', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'cloud-controller-manager-'));
     const kubeconfig = join(folder, 'kubeconfig');

@@ -23,6 +23,14 @@ function read(lists: Record<string, readonly object[]>, options: Partial<ReadOpt
   return readSnapshot(get, { nowMs, ...options });
 }
 
+test('a Service without an address gets the reason that another load balancer has reported', async () => {
+  const services = [object('web', { spec: { type: 'LoadBalancer' } })];
+  const involvedObject = { kind: 'Service', name: 'web', namespace: 'shop' };
+  const event = { involvedObject, type: 'Warning', reason: 'AllocationFailed', message: 'no available IPs' };
+  const findings = diagnose(await read({ services, events: [object('web.1', event)] }));
+  expect(findings.map(({ cause }) => cause)).toContain('Service web has no external address: no available IPs.');
+});
+
 test('the values of a Secret are in neither the snapshot nor the findings', async () => {
   const message = "couldn't find key pasword in Secret shop/login";
   const secret = {

@@ -71,6 +71,26 @@ test('an emptyDir in memory and a new subPath in it have the sticky bit', async 
   expect((await logOf('sticky', '/whole\n')).match(/^\S{10}/gm)).toEqual(['drwxrwsrwt', 'drwxrwsrwt']);
 });
 
+test('a volume inside a ConfigMap is mounted, and stays mounted when the ConfigMap changes', async () => {
+  const maps = node.client.resource(configMaps);
+  await maps.create({ metadata: { name: 'outer', namespace }, data: { key: 'first ' } });
+  const volumeMounts = [
+    { name: 'inner', mountPath: '/outer/inner' },
+    { name: 'outer', mountPath: '/outer' },
+  ];
+  const script = 'echo kept > /outer/inner/file; while :; do cat /outer/key /outer/inner/file; sleep 0.2; done';
+  await node.create('nested', {
+    containers: [{ name: 'app', image: node.image, command: ['sh', '-c', script], volumeMounts }],
+    volumes: [
+      { name: 'inner', emptyDir: {} },
+      { name: 'outer', configMap: { name: 'outer' } },
+    ],
+  });
+  await logOf('nested', 'first kept\n');
+  await maps.patch('outer', { data: { key: 'second ' } }, { type: 'merge', namespace });
+  await logOf('nested', 'second kept\nsecond kept\n');
+});
+
 test('a missing hostPath without a type is created', async () => {
   const volumeMounts = [{ name: 'data', mountPath: '/data' }];
   await node.create('untyped', {

@@ -10,6 +10,8 @@ const { finalizer } = loadBalancer;
 const workers = 4;
 /** Time after which an unchanged problem is reported again, because Events expire. */
 const repeatProblemMs = 300_000;
+const conflictMessage =
+  'Another load balancer also assigns addresses to this Service. To use that one, run "wherry addon disable load-balancer"';
 
 export interface ServiceControllerOptions extends NodeControllerOptions {
   readonly services: Informer<Service>;
@@ -24,6 +26,8 @@ export class ServiceController {
   readonly #queue: WorkQueue;
   /** The last written version of each Service. The informer may not have it yet. */
   readonly #written = new Map<string, Service>();
+  /** The addresses that the provider last returned for each Service, as text. */
+  readonly #assigned = new Map<string, string>();
   /** The last reported problem of each Service. */
   readonly #problems = new Map<string, { readonly message: string; readonly atMs: number }>();
 
@@ -35,6 +39,8 @@ export class ServiceController {
       onAdd: add,
       onUpdate: (old, service) => {
         if (hasServiceChanged(old, service)) add(service);
+        if (this.#isOverwritten(old, service))
+          options.events.event(service, 'Warning', 'LoadBalancerConflict', conflictMessage);
       },
       // After a restore, the written versions can be higher than the current ones.
       onRelist: () => {
@@ -44,6 +50,7 @@ export class ServiceController {
       onDelete: (service) => {
         this.#problems.delete(keyOf(service));
         this.#written.delete(keyOf(service));
+        this.#assigned.delete(keyOf(service));
       },
     });
     const ensureAll = (): void => this.ensureAll();
@@ -72,6 +79,17 @@ export class ServiceController {
         log.warn({ err: error, service: key }, 'could not reconcile the load balancer');
       },
     );
+  }
+
+  /** Whether an update has addresses from another program, such as MetalLB. */
+  #isOverwritten(old: Service, service: Service): boolean {
+    const assigned = this.#assigned.get(keyOf(service));
+    const ingress = service.status?.loadBalancer?.ingress ?? [];
+    if (assigned === undefined || ingress.length === 0 || !needsLoadBalancer(service)) return false;
+    // The informer may still be delivering earlier writes of this controller.
+    const written = this.#written.get(keyOf(service));
+    if (Number(service.metadata.resourceVersion) <= Number(written?.metadata.resourceVersion ?? 0)) return false;
+    return ![assigned, textOf(old.status?.loadBalancer?.ingress)].includes(textOf(ingress));
   }
 
   async #reconcile(key: string, signal: AbortSignal): Promise<void> {
@@ -103,6 +121,7 @@ export class ServiceController {
       current = await this.#patch(service, { metadata: { finalizers: [...finalizers, finalizer] } }, signal);
     }
     const balancer = await provider.ensureLoadBalancer(current, nodes.store.list(), signal);
+    this.#assigned.set(keyOf(service), textOf(balancer.ingress));
     if (await this.#write(current, balancer, signal))
       events.event(service, 'Normal', 'EnsuredLoadBalancer', 'Ensured load balancer');
     if (balancer.problem === undefined) this.#problems.delete(keyOf(service));

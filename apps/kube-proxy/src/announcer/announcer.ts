@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
+import { isAlreadyExists, isConflict, isForbidden, isNotFound } from '@wherry/apimachinery';
 import { type Lease, leases } from '@wherry/api';
 import { familyOf, poll, runProgram } from '@wherry/basics';
 import { formatMicroTime, Informer, type RestClient } from '@wherry/client';
@@ -50,7 +50,7 @@ export interface AnnouncerOptions {
  */
 export class Announcer {
   readonly #options: AnnouncerOptions;
-  readonly #informer: Informer<Lease>;
+  #informer: Informer<Lease> | undefined;
   readonly #seen = new Map<string, ObservedLease>();
   readonly #renewedMs = new Map<string, number>();
   readonly #triedMs = new Map<string, number>();
@@ -58,34 +58,14 @@ export class Announcer {
   readonly #written = new Map<string, Lease>();
   #failedMs = -Infinity;
   #isHandOverDue = false;
-  readonly #needed = Promise.withResolvers<void>();
+  #needed = Promise.withResolvers<void>();
   #wake: () => void = () => undefined;
 
   constructor(options: AnnouncerOptions) {
     this.#options = options;
-    this.#informer = new Informer(options.client, leases, {
-      namespace: options.namespace,
-      onError: (error, delayMs) =>
-        options.log.warn({ err: error, resource: 'leases', delayMs }, 'list or watch failed'),
-    });
-    const see = ({ metadata, spec }: Lease): void => {
-      const address = addressOfLease(metadata.name);
-      if (spec.holderIdentity !== options.node) this.#written.delete(address);
-      this.#seen.set(address, observeLease(this.#seen.get(address), spec, performance.now()));
-      this.#wake();
-    };
-    this.#informer.addHandler({
-      onAdd: see,
-      onUpdate: (_old, lease) => see(lease),
-      onDelete: ({ metadata }) => {
-        this.#seen.delete(addressOfLease(metadata.name));
-        this.#written.delete(addressOfLease(metadata.name));
-        this.#wake();
-      },
-    });
   }
 
-  /** Call this after each change of the addresses. Until there is one, no Lease is watched. */
+  /** Call this after each change of the addresses. While there is none, no Lease is watched. */
   notify(): void {
     if (this.#options.addresses().size > 0) this.#needed.resolve();
     this.#wake();
@@ -100,17 +80,51 @@ export class Announcer {
   /** Announces addresses until the signal aborts, and then hands them over. */
   async run(signal: AbortSignal): Promise<void> {
     signal.addEventListener('abort', () => this.#needed.resolve(), { once: true });
-    await this.#needed.promise;
-    if (signal.aborted) return;
-    const done = new AbortController();
-    const working = this.#work(signal, done.signal).finally(() => done.abort());
-    await Promise.all([this.#informer.run(done.signal), working]);
+    while (!signal.aborted) {
+      await this.#needed.promise;
+      if (signal.aborted) return;
+      this.#seen.clear();
+      this.#informer = this.#createInformer();
+      const done = new AbortController();
+      const working = this.#work(signal, done.signal).finally(() => done.abort());
+      await Promise.all([this.#informer.run(done.signal), working]);
+    }
+  }
+
+  #createInformer(): Informer<Lease> {
+    const options = this.#options;
+    const informer = new Informer(options.client, leases, {
+      namespace: options.namespace,
+      onError: (error, delayMs) =>
+        options.log.warn({ err: error, resource: 'leases', delayMs }, 'list or watch failed'),
+    });
+    const see = ({ metadata, spec }: Lease): void => {
+      const address = addressOfLease(metadata.name);
+      if (spec.holderIdentity !== options.node) this.#written.delete(address);
+      this.#seen.set(address, observeLease(this.#seen.get(address), spec, performance.now()));
+      this.#wake();
+    };
+    informer.addHandler({
+      onAdd: see,
+      onUpdate: (_old, lease) => see(lease),
+      onDelete: ({ metadata }) => {
+        this.#seen.delete(addressOfLease(metadata.name));
+        this.#written.delete(addressOfLease(metadata.name));
+        this.#wake();
+      },
+    });
+    return informer;
   }
 
   /** @param requests outlasts `signal`, because a hand-over needs the outcome of the last write */
   async #work(signal: AbortSignal, requests: AbortSignal): Promise<void> {
-    await this.#informer.waitForSync(signal);
+    await this.#informer?.waitForSync(signal);
     while (!signal.aborted) {
+      // The watch must end, because a disabled add-on takes the permission for it away.
+      if (this.#seen.size === 0 && this.#options.addresses().size === 0) {
+        this.#needed = Promise.withResolvers();
+        return;
+      }
       const woken = new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
@@ -254,7 +268,8 @@ export class Announcer {
         preconditions: { uid, resourceVersion },
       })
       .catch((error: unknown) => {
-        if (!isNotFound(error)) throw error;
+        // A disabled add-on has deleted both the Leases and the permission.
+        if (!isNotFound(error) && !isForbidden(error)) throw error;
       });
     this.#seen.delete(address);
     this.#written.delete(address);
@@ -292,7 +307,9 @@ export class Announcer {
    * write the latest version, returns the Lease from the watch.
    */
   #current(address: string): Lease | undefined {
-    return this.#written.get(address) ?? this.#informer.store.get(`${this.#options.namespace}/${leaseNameOf(address)}`);
+    return (
+      this.#written.get(address) ?? this.#informer?.store.get(`${this.#options.namespace}/${leaseNameOf(address)}`)
+    );
   }
 
   #see(lease: Lease): void {

@@ -27,6 +27,12 @@ test('announces only addresses of the pool, never those of nodes', () => {
   expect(poolAddresses(views, 'node1', node)).toEqual(new Map([['192.0.2.1', true]]));
 });
 
+test('does not announce the address of a Service that has moved to another class', () => {
+  const old = view('moved', 'pool', [{ ip: '192.0.2.1', ipMode: 'VIP' }]);
+  const spec = { ...old.service.spec, loadBalancerClass: 'example.com/other' };
+  expect(poolAddresses([{ ...old, service: { ...old.service, spec } }], 'node1', node)).toEqual(new Map());
+});
+
 test('leaves an address to other nodes if this one is excluded or has no endpoint for the policy Local', () => {
   const shared = [{ ip: '192.0.2.1', ipMode: 'VIP' }];
   const views = [view('local', 'pool', shared, 'Local'), view('other', 'pool', shared)];

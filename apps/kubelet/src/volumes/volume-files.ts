@@ -1,9 +1,10 @@
 import { mkdir, chmod } from 'node:fs/promises';
+import { join } from 'node:path';
 import { SizeBudget } from '../size-budget.ts';
-import { type VolumeFiles, type VolumeFile, writeVolumeFiles } from './disk/atomic-writer.ts';
+import { isSafeVolumePath, type VolumeFiles, type VolumeFile, writeVolumeFiles } from './disk/atomic-writer.ts';
 import { mountTmpfs } from './disk/mounts.ts';
 import { VolumeError } from './disk/volume-error.ts';
-import type { VolumePlugin, VolumeInputs } from './volume-plugin.ts';
+import type { VolumePlugin, VolumeInputs, VolumeRequest } from './volume-plugin.ts';
 
 type Items = readonly { key: string; path: string; mode?: number | undefined }[] | undefined;
 
@@ -36,9 +37,25 @@ export function fileVolumePlugin<Source>(type: FileVolumeType<Source>): FileVolu
       const isNewMount = type.inMemory && (await mountTmpfs(dir, 0));
       if (isNew || isNewMount) await chmod(dir, 0o755);
       await writeVolumeFiles(dir, files, pod.spec.securityContext?.fsGroup);
+      await createMountPoints(request, files);
       return dir;
     },
   };
+}
+
+/** Creates the directories for nested volumes, which the runtime cannot do in a read-only volume. */
+async function createMountPoints(
+  { dir, volume, mountPoints, budget }: VolumeRequest,
+  files: VolumeFiles,
+): Promise<void> {
+  const links = new Set(files.keys().map((path) => path.split('/')[0]));
+  for (const path of mountPoints?.get(volume.name) ?? []) {
+    const parts = path.split('/');
+    // A directory behind a link would disappear with the next update, and its mount with it.
+    if (!isSafeVolumePath(path) || links.has(parts[0])) continue;
+    budget.spend(parts.length * minFileBytes);
+    await mkdir(join(dir, path), { recursive: true, mode: 0o755 });
+  }
 }
 
 /** @throws {TooLargeError} if the files exceed the budget */

@@ -28,6 +28,7 @@ import { downwardApiPlugin } from './downward-api.ts';
 import { emptyDirPlugin } from './empty-dir.ts';
 import { createMissingHostPath, hostPathPlugin } from './host-path.ts';
 import { LocalPlugin } from './local.ts';
+import { nestedMountPoints } from './nested-mounts.ts';
 import { NfsPlugin } from './nfs/nfs-plugin.ts';
 import { bindNfsSubPath } from './nfs/sub-path.ts';
 import type { PersistentVolumeLookup } from './objects/claim-resolver.ts';
@@ -125,7 +126,13 @@ export class VolumeManager {
     const { uid = '' } = pod.metadata;
     const ready = this.#pods.get(uid) ?? new Map<string, ReadyVolume>();
     this.#pods.set(uid, ready);
-    const inputs = { pod, objects, context, budget: volumeFilesBudget() };
+    const inputs = {
+      pod,
+      objects,
+      context,
+      budget: volumeFilesBudget(),
+      mountPoints: nestedMountPoints(allContainers(pod)),
+    };
     await mkdir(this.dirs(pod).root, { recursive: true, mode: 0o750 });
     // Nobody would tear down the volumes of a pod that has ended in the meantime.
     if (this.#pods.get(uid) !== ready) return new Map();

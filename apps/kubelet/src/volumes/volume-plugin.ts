@@ -64,6 +64,8 @@ export interface VolumeInputs {
   readonly context: FieldContext;
   /** The limit for the files in all volumes of the pod. */
   readonly budget: SizeBudget;
+  /** The paths at which containers mount other volumes, by the name of the volume that contains them. */
+  readonly mountPoints?: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
 export interface VolumeObjects extends FetchedObjects {

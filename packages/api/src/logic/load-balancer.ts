@@ -36,7 +36,9 @@ export type LoadBalancerSource = 'nodes' | 'pool';
 
 /** Returns the source of the Service's addresses, or undefined if another load balancer serves the Service. */
 export function loadBalancerSource(service: Service): LoadBalancerSource | undefined {
-  if (service.spec.type !== 'LoadBalancer') return undefined;
+  const { type, loadBalancerClass = loadBalancer.className } = service.spec;
+  // The annotation may be left from a time when the Service had no class.
+  if (type !== 'LoadBalancer' || loadBalancerClass !== loadBalancer.className) return undefined;
   const source = service.metadata.annotations?.[loadBalancer.sourceAnnotation];
   return source === 'nodes' || source === 'pool' ? source : undefined;
 }

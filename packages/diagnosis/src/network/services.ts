@@ -282,7 +282,8 @@ function* checkWithoutSelector(view: ClusterView, service: Service): Iterable<Fa
 
 function* checkLoadBalancer(view: ClusterView, service: Service): Iterable<Fault> {
   if (service.spec.type !== 'LoadBalancer' || service.status?.loadBalancer?.ingress?.length) return;
-  const event = view.lastEvent(service, 'SyncLoadBalancerFailed');
+  // Other controllers have reasons of their own, such as MetalLB's AllocationFailed.
+  const event = view.lastEvent(service, undefined, ({ reason = '' }) => /LoadBalancer|Allocat/.test(reason));
   const waitedMs = view.ageMs(service.metadata.creationTimestamp);
   if (waitedMs < (event === undefined ? loadBalancerMs : failedLoadBalancerMs)) return;
   yield faultOf(service, {

@@ -86,7 +86,9 @@ async function linkNames(dir: string, payload: VolumeFiles): Promise<void> {
       if (error.code !== 'EEXIST') throw error;
     });
   }
-  for (const entry of await readdir(dir)) {
-    if (!entry.startsWith('..') && !names.has(entry)) await rm(join(dir, entry), { recursive: true, force: true });
+  for (const entry of await readdir(dir, { withFileTypes: true })) {
+    // Directories are mount points of nested volumes.
+    if (entry.isDirectory() || entry.name.startsWith('..') || names.has(entry.name)) continue;
+    await rm(join(dir, entry.name), { force: true });
   }
 }

@@ -1,7 +1,14 @@
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { type Endpoints, type EndpointSlice, isNodeReady, type NetworkPolicy, type Node } from '@wherry/api';
+import {
+  type Endpoints,
+  type EndpointSlice,
+  isNodeReady,
+  type NetworkPolicy,
+  type Node,
+  type Service,
+} from '@wherry/api';
 import { isWireguardMember, wireguard } from '@wherry/api/wireguard';
 import { addressAt, cidrContains, familyOf, formatIp, joinHostPort, parseCidr, parseIp } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
@@ -88,15 +95,16 @@ export async function checkOtherPods(paths: ClusterPaths, host: Host, nodes: rea
   return [asWarning(await tryNodes('traffic to pods', withPods, attempt, { effect, remedy }))];
 }
 
-/** Asks the cluster's DNS Service and each of its pods for a name. Returns no finding if the add-on is disabled. */
-export async function checkClusterDns({ cluster }: Host, client: RestClient): Promise<Finding[]> {
+/** Asks the cluster's DNS Service and each of its pods for a name. Returns no finding if the cluster has no DNS. */
+export async function checkClusterDns(host: Host, client: RestClient): Promise<Finding[]> {
+  const { cluster } = host;
   const check = 'cluster DNS';
   const path = '/api/v1/namespaces/kube-system/endpoints/kube-dns';
   const endpoints = await client.request<Endpoints>({ method: 'GET', path, timeoutMs }).catch((error: unknown) => {
     if (isStatusReason(error, 'NotFound')) return undefined;
     throw error;
   });
-  if (endpoints === undefined) return [];
+  if (endpoints === undefined) return await checkOtherDnsService(host, client);
   const pods = 'kubectl -n kube-system get pods -o wide';
   const ready = (endpoints.subsets ?? []).flatMap(({ addresses }) => addresses ?? []);
   const servers = ready.slice(0, maxDnsPods).map(({ ip }) => ip);
@@ -115,6 +123,19 @@ export async function checkClusterDns({ cluster }: Host, client: RestClient): Pr
   if (silent.length === 0) return [{ check, ok: true, fatal: true, found: `answers on ${address}` }];
   const problem = `no answer from the DNS pod at ${silent.join(', ')}: some queries fail`;
   return [{ check, ok: false, fatal: false, problem, remedy }];
+}
+
+/** Finds a replacement of the add-on that lacks the address which pods use, as CoreDNS with its chart's defaults does. */
+async function checkOtherDnsService({ cluster, kubeletExtraArgs = [] }: Host, client: RestClient): Promise<Finding[]> {
+  if (kubeletExtraArgs.some(({ name }) => name === 'cluster-dns')) return [];
+  const path = '/api/v1/namespaces/kube-system/services';
+  const { items } = await client.request<{ items: Service[] }>({ method: 'GET', path, timeoutMs });
+  const address = dnsServiceIp(cluster);
+  const server = items.find(({ spec }) => spec.ports?.some(({ port }) => port === 53));
+  if (server === undefined || items.some(({ spec }) => spec.clusterIP === address)) return [];
+  const problem = `pods send their queries to ${address}, but the Service kube-system/${server.metadata.name} has ${server.spec.clusterIP}`;
+  const remedy = `create the Service again with the cluster IP ${address}`;
+  return [{ check: 'cluster DNS', ok: false, fatal: false, problem, remedy }];
 }
 
 /** Returns the reason why a server did not resolve the name. */

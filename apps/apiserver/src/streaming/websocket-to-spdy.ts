@@ -34,7 +34,10 @@ export async function bridgeWebSocketToSpdy(
   const spdy = new SpdyConnection('client', backend);
   const cut = () => client.terminate();
   stopping.addEventListener('abort', cut, { once: true });
-  channels.onClose(() => spdy.destroy());
+  channels.onClose(() => {
+    stopping.removeEventListener('abort', cut);
+    spdy.destroy();
+  });
   try {
     const open = async (type: string) => ignoreErrors(await spdy.open({ [streamTypeHeader]: type }));
     const error = await open('error');
@@ -53,6 +56,8 @@ export async function bridgeWebSocketToSpdy(
     if (stdout) outputs.push([stdout, channelNumbers.stdout]);
     if (stderr) outputs.push([stderr, channelNumbers.stderr]);
     await Promise.all(outputs.map(([from, to]) => copyToEnd(from, channels.writer(to))));
+    // kubectl takes a session that ends without a status for a success.
+    if (!error.readableDidRead) throw new Error('the connection to the kubelet ended before the command');
     channels.close();
   } catch (error) {
     const status = {
@@ -67,7 +72,6 @@ export async function bridgeWebSocketToSpdy(
     channels.send(channelNumbers.error, Buffer.from(JSON.stringify({ ...status, message })));
     channels.close();
   } finally {
-    stopping.removeEventListener('abort', cut);
     spdy.close();
   }
 }

@@ -4,9 +4,8 @@ import {
   certificateNameFor,
   coversHost,
   describeFailedOrder,
-  hostsOf,
   ingressCertificates,
-  namesSecretFor,
+  secretsByHost,
 } from '@wherry/api/ingress-certificates';
 import { type ClusterView, eventTimeMs } from '../cluster-view.ts';
 import { type Fault, faultOf } from '../finding.ts';
@@ -39,7 +38,7 @@ export function* checkOrders(view: ClusterView, ingress: Ingress): Iterable<Faul
 
 /** The Ingresses of a namespace share the Secret that one of them names for a host. */
 function hostsWithSecret(view: ClusterView, namespace: string | undefined): ReadonlySet<string> {
-  const hostsIn = (ingress: Ingress) => hostsOf(ingress).filter((host) => namesSecretFor(ingress, host));
+  const hostsIn = (ingress: Ingress) => [...secretsByHost(ingress).keys()];
   return view.once(
     `hosts with a Secret in ${namespace}`,
     () => new Set(view.list('Ingress', namespace).flatMap(hostsIn)),

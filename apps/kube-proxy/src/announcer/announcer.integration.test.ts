@@ -9,7 +9,8 @@ test('Leases are watched only while there are addresses', async () => {
   const api = await startTestApiserver();
   // This node cannot serve the address, so no interface changes.
   const some = new Map([['192.0.2.1', false]]);
-  let addresses = new Map<string, boolean>();
+  const none = new Map<string, boolean>();
+  let addresses = none;
   const options = { client: api.client, namespace: 'default', node: 'node', log: createLogger('test') };
   const announcer = new Announcer({ ...options, addresses: () => addresses });
   const stop = new AbortController();
@@ -22,7 +23,7 @@ test('Leases are watched only while there are addresses', async () => {
   });
   const run = vi.spyOn(Informer.prototype, 'run');
   const countWatches = (): number => run.mock.settledResults.filter(({ type }) => type === 'incomplete').length;
-  for (const next of [some, new Map<string, boolean>(), some]) {
+  for (const next of [some, none, some, none]) {
     addresses = next;
     announcer.notify();
     await eventually(() => expect(countWatches()).toBe(next.size));

@@ -248,20 +248,26 @@ test('the command lists, disables and enables add-ons', async () => {
 const finalizer = 'service.kubernetes.io/load-balancer-cleanup';
 
 /** Creates a Service with a load balancer, as its controller leaves it. */
-async function createBalanced(name: string, annotations: Record<string, string>, spec: Partial<Service['spec']> = {}) {
+async function createBalanced(
+  name: string,
+  annotations: Record<string, string>,
+  spec: Partial<Service['spec']> = {},
+  fieldManager = 'cloud-controller-manager',
+) {
   const resource = cluster.client.resource(services);
   await resource.create({
     metadata: { name, namespace: 'default', finalizers: ['example.com/other', finalizer], annotations },
     spec: { type: 'LoadBalancer', ports: [{ port: 80 }], ...spec },
   });
   const status = { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } };
-  await resource.patch(name, { status }, { type: 'merge', subresource: 'status', namespace: 'default' });
+  await resource.patch(name, { status }, { type: 'merge', subresource: 'status', namespace: 'default', fieldManager });
 }
 
 test('without the add-on "load-balancer", Services lose their addresses and can be deleted', async () => {
   await keepAddOnsCurrent(cluster.client, { names: ['load-balancer'], progress: silent });
   await createBalanced('web', { 'wherry.io/load-balancer-addresses': 'nodes', mine: 'yes' });
   await createBalanced('unfinished', {});
+  await createBalanced('contested', { 'wherry.io/load-balancer-addresses': 'nodes' }, {}, 'metallb');
   await createBalanced('foreign', {}, { loadBalancerClass: 'example.com/balancer' });
   const get = (name: string) => cluster.client.resource(services).get(name, { namespace: 'default' });
   const foreign = await get('foreign');
@@ -277,6 +283,10 @@ Warning: Service default/web has lost its address 192.0.2.1
   expect(status?.loadBalancer?.ingress).toBeUndefined();
   expect((await get('unfinished')).metadata.finalizers).toEqual(['example.com/other']);
   expect(await get('foreign')).toEqual(foreign);
+  expect(await get('contested')).toMatchObject({
+    metadata: { finalizers: ['example.com/other'] },
+    status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } },
+  });
   // From now on, Services without a class may belong to another cloud-controller-manager.
   await createBalanced('later', {});
   await keepAddOnsCurrent(cluster.client, { names: ['load-balancer'], progress: silent });

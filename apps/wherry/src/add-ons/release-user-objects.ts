@@ -13,6 +13,8 @@ interface Release<T extends Balanced> {
   readonly resource: Resource<T>;
   /** Whether the add-on has written into the object. */
   isUsed(object: T, wasInstalled: boolean): boolean;
+  /** Whether the addresses come from another program, which would write them again at once. */
+  keepsAddresses?(object: T): boolean;
   /** Returns a merge patch for the metadata that removes the finalizer and annotation of the add-on. */
   metadata?(object: T): object;
 }
@@ -27,6 +29,12 @@ const ofServices: Release<Service> = {
     // If the add-on was not installed, the finalizer can belong to another cloud-controller-manager.
     return loadBalancerClass === undefined && wasInstalled && hasFinalizer(metadata);
   },
+  keepsAddresses: ({ metadata: { managedFields = [] }, spec }) =>
+    spec.loadBalancerClass !== loadBalancer.className &&
+    managedFields.some(
+      ({ manager, fieldsV1 = {} }) =>
+        manager !== 'cloud-controller-manager' && JSON.stringify(fieldsV1).includes('"f:loadBalancer":{"f:ingress"'),
+    ),
   metadata: ({ metadata: { finalizers = [] } }) => ({
     finalizers: finalizers.filter((name) => name !== loadBalancer.finalizer),
     annotations: { [loadBalancer.sourceAnnotation]: null },
@@ -78,7 +86,7 @@ async function releaseAll<T extends Balanced>(
       const name = `${kind.resource.kind} ${object.metadata.namespace}/${object.metadata.name}`;
       try {
         await release(client, kind, object);
-        messages.add(`${name} ${describeRelease(object)}`);
+        if (!kind.keepsAddresses?.(object)) messages.add(`${name} ${describeRelease(object)}`);
       } catch (error) {
         if (isStatusReason(error, 'NotFound')) continue;
         problems.push(`${name}: ${(error as Error).message}`);
@@ -93,7 +101,7 @@ async function release<T extends Balanced>(client: RestClient, kind: Release<T>,
   const { namespace, name } = object.metadata;
   const resource = client.resource(kind.resource);
   let current = object;
-  if (addressesOf(object).length > 0) {
+  if (addressesOf(object).length > 0 && !kind.keepsAddresses?.(object)) {
     const status = { loadBalancer: { ingress: null } };
     current = await resource.patch(name, { status }, { type: 'merge', subresource: 'status', namespace });
   }

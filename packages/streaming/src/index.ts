@@ -6,8 +6,9 @@ export {
   portForwardProtocols,
   remoteCommandProtocols,
   type ChannelProtocol,
+  webSocketOptions,
 } from './channels.ts';
-export { SpdyConnection, SpdyStream } from './spdy/connection.ts';
+export { lingerMs, SpdyConnection, SpdyStream } from './spdy/connection.ts';
 export type { SpdyHeaders } from './spdy/header-block.ts';
 export { SpdyError } from './spdy/frames.ts';
 export {

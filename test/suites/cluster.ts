@@ -200,7 +200,7 @@ export const clusterSuites: readonly Suite[] = [
     files: 'test/cluster/monitoring/*.test.ts',
     covers: ['{apps/kubelet,packages/daemon}/src/metrics', 'apps/kubelet/src/{stats,runtime/docker/settings}'],
     ...oneHost,
-    programs: ['prometheus', 'rsyslogd:rsyslog'],
+    programs: ['prometheus', 'helm', 'rsyslogd:rsyslog'],
   },
   {
     name: 'autoscaler',

@@ -52,6 +52,17 @@ test('the buckets of durations are cumulative, and a series is found again', () 
 });
 
 test.each([
+  ['/api/v1/pods', 1],
+  ['/readyz', 1],
+  ['/metrics', 0],
+  ['/openapi/v2', 0],
+])('a request for %s adds %d series to the service level indicator', (path, count) => {
+  const { observe, lines } = series();
+  observe('GET', path);
+  expect(lines('apiserver_request_sli_duration_seconds_count')).toHaveLength(count);
+});
+
+test.each([
   ['GET', '/api/v1/namespaces/a/pods/b', 'GET', 'resource'],
   ['HEAD', '/api/v1/namespaces/a/pods/b', 'GET', 'resource'],
   ['GET', '/api/v1/namespaces/a/pods', 'LIST', 'namespace'],

@@ -72,7 +72,10 @@ export class RequestSeries {
     series.requests++;
     const { duration, sli, size } = series.histograms;
     duration.observe(durationMs / 1_000);
-    if (request.dryRun === '') sli.observe((durationMs - request.waitedMs) / 1_000);
+    // On a quiet cluster, a tenth of the reads are scrapes of /metrics, which give way to other work. They must not use
+    // up the error budget.
+    const hasObjective = info.isResource || probeOf(info) !== '';
+    if (hasObjective && request.dryRun === '') sli.observe((durationMs - request.waitedMs) / 1_000);
     if (isRead(info)) size.observe(request.sizeBytes);
     if (code === 504) set.terminated(info, code);
   }

@@ -81,6 +81,10 @@ function explainExit(view: ClusterView, pod: Pod, crashed: CrashedContainer, log
   const subject = `${isInit ? 'Init container' : 'Container'} ${container.name} of ${titleOf(top)}`;
   if (ended.reason === 'OOMKilled') return explainOutOfMemory(view, top, subject, crashed);
   if (ended.reason === 'StartError' || ended.reason === 'ContainerCannotRun') {
+    if (ended.message?.includes('error mounting')) {
+      const cause = `${subject} cannot be started, because the runtime cannot mount one of its volumes.`;
+      return { reason: 'StartError', cause, evidence: [], repair: editPodsCommands(top, 'correct its volumeMounts') };
+    }
     const [program] = container.command ?? [];
     const isMissing = program !== undefined && /executable file not found|no such file/.test(ended.message ?? '');
     const cause = `${subject} cannot be started${isMissing ? `, because its image has no program ${program}` : ''}.`;

@@ -69,6 +69,13 @@ test.each([
   expect(found?.repair.match(/^kubectl/gm) ?? []).toHaveLength(count);
 });
 
+test('a mount that fails is not blamed on the command', async () => {
+  const terminated = { exitCode: 128, reason: 'StartError', message: 'error mounting "/a" to rootfs: no such file' };
+  const containerStatuses = [{ name: 'app', restartCount: 1, state: { terminated } }];
+  const pods = [{ ...waitingPod('p', {}, { command: ['sh'] }), status: { containerStatuses } }];
+  expect(diagnose(await read({ pods }))).toMatchObject([{ cause: expect.stringContaining('cannot mount') }]);
+});
+
 test('a claim that has its volume but not yet the phase Bound is no problem', async () => {
   const claim = object('data', { spec: { volumeName: 'v' }, status: { phase: 'Pending' } });
   const bound = {

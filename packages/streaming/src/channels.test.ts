@@ -9,12 +9,13 @@ import {
   parseOfferedProtocols,
   remoteCommandProtocols,
   type ChannelProtocol,
+  webSocketOptions,
 } from './channels.ts';
 import { TerminalSizeReader } from './terminal-size.ts';
 
 let server: WebSocketServer;
 beforeAll(async () => {
-  server = new WebSocketServer({ port: 0, host: '127.0.0.1' });
+  server = new WebSocketServer({ ...webSocketOptions, noServer: false, port: 0, host: '127.0.0.1' });
   await once(server, 'listening');
 });
 afterAll(() => server.close());
@@ -110,4 +111,14 @@ test('terminal sizes are parsed for any chunk boundaries, and invalid ones are i
   expect(sizes('}}{"Width":"1"}')).toEqual([]);
   expect(sizes('x'.repeat(5_000))).toEqual([]);
   expect(sizes('{"Width":7,"Height":8}')).toEqual([{ width: 7, height: 8 }]);
+});
+
+test('input that nobody reads does not delay the end of a session', async () => {
+  const { client, channels } = await pair('v5.channel.k8s.io');
+  const stdin = channels.reader(0);
+  const closed = new Promise((resolve) => channels.onClose(() => resolve('closed')));
+  for (let count = 0; count < 4; count++) client.send(Buffer.alloc(1 << 20));
+  await once(stdin, 'readable');
+  channels.close();
+  expect(await closed).toBe('closed');
 });

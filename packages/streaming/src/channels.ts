@@ -79,6 +79,7 @@ export class ChannelSocket {
   readonly #protocol: ChannelProtocol;
   readonly #readers = new Map<number, Readable>();
   readonly #fullReaders = new Set<Readable>();
+  #isClosing = false;
 
   constructor(socket: WebSocket, protocol: ChannelProtocol) {
     this.#socket = socket;
@@ -137,6 +138,9 @@ export class ChannelSocket {
 
   close(code = 1000): void {
     this.#socket.close(code);
+    // The answer of the peer comes after its unread input, which is dropped from now on.
+    this.#isClosing = true;
+    this.#socket.resume();
   }
 
   #transmit(message: Buffer | string, onSent: () => void): void {
@@ -146,7 +150,7 @@ export class ChannelSocket {
   }
 
   #receive(message: Buffer): void {
-    if (message.length === 0) return;
+    if (message.length === 0 || this.#isClosing) return;
     const { base64, close } = this.#protocol;
     const first = message[0]!;
     if (close && first === closeMessage) {

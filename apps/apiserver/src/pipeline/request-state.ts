@@ -4,7 +4,7 @@ import { timeout } from '@wherry/apimachinery';
 import type { FlowControl } from '../access/flow-control/flow-control.ts';
 import type { InFlightLimiter } from '../access/flow-control/in-flight-limiter.ts';
 import { isOverloadError } from '../access/flow-control/overload-error.ts';
-import type { IdentifiedRequest } from '../access/identify.ts';
+import { type IdentifiedRequest, isAllowed } from '../access/identify.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import type { Aggregator } from '../aggregation/aggregator.ts';
 import type { Auditor } from '../audit/auditor.ts';
@@ -156,7 +156,7 @@ export class RequestState implements RequestContext {
     const response = this.#response;
     const { seen } = this;
     const { log, aggregator } = this.#options;
-    const isAggregated = seen !== undefined && aggregator.find(seen.info.path) !== undefined;
+    const isAggregated = seen !== undefined && isAllowed(seen) && aggregator.find(seen.info.path) !== undefined;
     for (const seat of this.seats) seat.release();
     try {
       using _open = 'stream' in answer && seen !== undefined && !isAggregated ? log.streaming(seen) : undefined;

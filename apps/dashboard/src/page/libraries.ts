@@ -34,6 +34,7 @@ const thirdParty = {
 /** Packages of Wherry that do no I/O and need only what browsers have. */
 const ownPackages = {
   '@wherry/api/affinity-terms': '/packages/api/src/logic/affinity-terms.ts',
+  '@wherry/api/ingress-certificates': '/packages/api/src/logic/ingress-certificates.ts',
   '@wherry/api/pod-logic': '/packages/api/src/logic/pod-logic.ts',
   '@wherry/api/rbac': '/packages/api/src/logic/rbac.ts',
   '@wherry/api/volume-usage': '/packages/api/src/logic/volume-usage.ts',

@@ -99,8 +99,13 @@ export function certificateNameFor(host: string, { dns }: Pick<AcmeSettings, 'dn
 }
 
 /** Whether the add-on `ingress` serves an Ingress or an IngressRoute. */
-export function hasTraefikClass({ metadata, spec }: Pick<Ingress, 'metadata' | 'spec'>): boolean {
-  return (spec?.ingressClassName || metadata.annotations?.['kubernetes.io/ingress.class'] || 'traefik') === 'traefik';
+export function hasTraefikClass(ingress: Ingress): boolean {
+  return ingressClassOf(ingress) === 'traefik';
+}
+
+/** Traefik also serves Ingresses without a class. */
+export function ingressClassOf({ metadata, spec }: Ingress): string {
+  return spec?.ingressClassName || metadata.annotations?.['kubernetes.io/ingress.class'] || 'traefik';
 }
 
 export function hostsOf({ spec }: Ingress): string[] {

@@ -1,5 +1,5 @@
 import type { Ingress } from '@wherry/api';
-import { hostsOf } from '@wherry/api/ingress-certificates';
+import { hostsOf, ingressClassOf } from '@wherry/api/ingress-certificates';
 import { append, type ClusterView } from '../cluster-view.ts';
 import { type Fault, faultOf } from '../finding.ts';
 import { editCommands, note } from '../repairs/commands.ts';
@@ -80,7 +80,7 @@ function usersByRule(view: ClusterView): Map<string, Ingress[]> {
   return users;
 }
 
-/** Rules with the same key match the same requests. Ingresses at different addresses do not compete. */
+/** Rules with the same key match the same requests. Ingresses with different classes or addresses do not compete. */
 function rulesOf(ingress: Ingress): { key: string; url: string }[] {
   const { metadata, spec } = ingress;
   const [address] = publishedAddressesOf(ingress).toSorted();
@@ -90,7 +90,7 @@ function rulesOf(ingress: Ingress): { key: string; url: string }[] {
     (http?.paths ?? []).map(({ path, pathType }) => {
       const url = `${host || '*'}${path || '/'}`;
       const matched = pathType === 'Exact' ? `=${url}` : url.replace(/\/$/, '');
-      return { url, key: JSON.stringify([address, variant, matched]) };
+      return { url, key: JSON.stringify([address, ingressClassOf(ingress).slice(0, 253), variant, matched]) };
     }),
   );
 }

@@ -31,3 +31,16 @@ test('a server that has finished gives its client a limited time to read the res
   vi.advanceTimersByTime(lingerMs);
   expect(transport.destroyed).toBe(true);
 });
+
+test('input that nobody reads does not delay the end of a session', async () => {
+  const transport = new Duplex({ read() {}, write: (_chunk, _encoding, done) => done() });
+  const connection = new SpdyConnection('server', transport);
+  const peer = new SpdySession('client');
+  const input = peer.open({});
+  const frame = Buffer.concat([peer.data(input.id, 300_000, false)!, Buffer.alloc(300_000)]);
+  for (const chunk of [input.bytes, frame, frame, frame, null]) transport.push(chunk);
+  await once(transport, 'pause');
+  connection.close();
+  await once(transport, 'close');
+  expect(connection.closed).toBe(true);
+});

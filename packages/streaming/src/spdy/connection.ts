@@ -61,6 +61,8 @@ export class SpdyConnection {
   close(): void {
     if (this.closed) return;
     this.#transport.end(this.#session.goAway());
+    // The end of the connection comes after the client's unread input, which is dropped from now on.
+    if (!this.#isClient) this.#transport.resume();
     const closeTimer = setTimeout(() => this.#transport.destroy(), this.#isClient ? closeTimeoutMs : lingerMs);
     closeTimer.unref();
     this.#transport.once('close', () => clearTimeout(closeTimer));
@@ -89,6 +91,7 @@ export class SpdyConnection {
   }
 
   #receive(chunk: Buffer): void {
+    if (!this.#isClient && this.#transport.writableEnded) return;
     try {
       for (const event of this.#session.receive(chunk)) this.#handleEvent(event);
     } catch (error) {

@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { poll } from '@wherry/basics';
 import type Docker from 'dockerode';
 import type { StreamOptions, ClientStreams } from '../../container-runtime.ts';
 import { RuntimeUnavailableError } from '../../runtime-error.ts';
@@ -17,6 +18,7 @@ const execDetachKeys = 'ctrl-^,ctrl-@,ctrl-_,ctrl-^,ctrl-@,ctrl-_,ctrl-^,ctrl-@'
  * in UTF-8 text, so no input can disconnect the session.
  */
 const attachDetachKeys = '%FF';
+const exitCodeWaitMs = 10_000;
 
 export async function execWithStreams(
   container: Docker.Container,
@@ -37,8 +39,13 @@ export async function execWithStreams(
   // At the end of a terminal's input, Docker would end the session while the command runs.
   client.stdin?.pipe(stream, { end: !tty });
   await connectStreams(stream, exec, tty, client);
-  const { ExitCode: exitCode } = await exec.inspect();
-  if (exitCode === null) throw new RuntimeUnavailableError('the connection to Docker ended before the command');
+  // Docker can end the stream before it has recorded the exit code.
+  const readExitCode = async () => (await exec.inspect()).ExitCode ?? undefined;
+  const exitCode = await poll(readExitCode, {
+    timeoutMs: client.disconnected.aborted ? 0 : exitCodeWaitMs,
+    intervalMs: 100,
+  });
+  if (exitCode === undefined) throw new RuntimeUnavailableError('the connection to Docker ended before the command');
   return exitCode;
 }
 

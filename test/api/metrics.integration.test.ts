@@ -33,7 +33,8 @@ let scheduler: RestClient;
 let controllers: RestClient;
 
 beforeAll(async () => {
-  const [schedulerPort, controllersPort] = [await freePort(), await freePort()];
+  const schedulerPort = await freePort();
+  const controllersPort = await freePort();
   plane = await startControlPlane(
     {
       isUpstream: process.env['WHERRY_UPSTREAM'] !== undefined,

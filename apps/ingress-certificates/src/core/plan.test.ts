@@ -35,7 +35,8 @@ test('an authority that is away is asked every quarter of an hour', () => {
 });
 
 test('a clock that is far ahead causes one order a day', () => {
-  const [issued, nowMs] = [certificate('a.test'), 70 * day];
+  const issued = certificate('a.test');
+  const nowMs = 70 * day;
   expect(findClockError(issued, day)).toBeUndefined();
   const status = withAttempt(plan().status, 'a.test', nowMs, findClockError(issued, nowMs));
   expect(plan({ status, stored: [issued], nowMs })).toMatchObject({ served: [issued], wakeAtMs: nowMs + day });
@@ -66,7 +67,8 @@ test.for([
   { change: 'wildcard', settings: withWildcard, name: '*.test' },
   { change: 'authority', settings: { ...settings, server: 'https://new.test' }, name: 'a.test' },
 ])('a certificate is served until that of a new $change arrives, and the way back needs no order', (next) => {
-  const [before, after] = [certificate('a.test'), certificate(next.name, { server: next.settings.server })];
+  const before = certificate('a.test');
+  const after = certificate(next.name, { server: next.settings.server });
   expect(plan({ settings: next.settings, stored: [before] })).toMatchObject({ next: next.name, served: [before] });
   const { served, kept } = plan({ settings: next.settings, stored: [after, before] });
   expect(served).toEqual([after]);

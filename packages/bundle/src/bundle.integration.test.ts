@@ -28,10 +28,15 @@ function programFile(program: string): string {
   return join(bundle, 'lib', `${program}.mjs`);
 }
 
+/** Reads a program, and joins the strings that esbuild has continued on the next line. */
+function readJoined(file: string): string {
+  return readFileSync(file, 'utf8').replaceAll('\\\n', '');
+}
+
 function filesImportedBy(main: string): string[] {
   const found = new Set([main]);
   for (const file of found)
-    for (const [, name] of readFileSync(file, 'utf8').matchAll(/(?:from |import |import\()"\.\/([\w-]+\.mjs)"/g))
+    for (const [, name] of readJoined(file).matchAll(/(?:from|import\(?)\s*"\.\/([\w-]+\.mjs)"/g))
       found.add(join(bundle, 'lib', name!));
   return [...found].slice(1);
 }
@@ -56,6 +61,16 @@ describe('a bundle without access to the rest of the repository', () => {
     expect(stdout).toContain('Usage: ');
     expect(stdout).toContain('--log-file');
   });
+
+  test.for([...daemonNames.filter((name) => name !== 'dashboard'), 'supervise'])(
+    "%s does not load Node's WebSocket client at its start",
+    async (daemon) => {
+      const report = 'data:text/javascript,process.on("exit", () => console.log(process.moduleLoadList.join()))';
+      const { stdout } = await run(process.execPath, [`--import=${report}`, programFile(daemon), '--help'], options());
+      expect(stdout).toContain('NativeModule ');
+      expect(stdout).not.toContain('undici');
+    },
+  );
 
   test('the program of the cloud-controller-manager contains ingress-certificates', async () => {
     const args = [...confined('cloud-controller-manager'), 'ingress-certificates', '--help'];

@@ -35,12 +35,6 @@ const deployFiles = ['addons', 'audit-policy.json', 'demo', 'selinux', 'simulate
 /** Links in deploy/, with their targets. Git for Windows checks out a link as a file that contains the target's path. */
 const deployLinks = { 'cluster-dns.yaml': 'addons/dns.yaml', 'local-path.yaml': 'addons/storage.yaml' } as const;
 
-/**
- * Options for programs in pods. Removing white space saves 1.5 MB of memory in each process. Names and short lines are
- * kept, so that stack traces can be read.
- */
-const compact = { minifyWhitespace: true, lineLimit: 160 } as const;
-
 export interface BundleProgramsOptions {
   /** Additional modules to bundle, by the name of their output file. */
   readonly modules?: Readonly<Record<string, string>>;
@@ -70,7 +64,6 @@ export async function bundlePrograms(
   // Each of these programs is a single file, because its container image contains only that file.
   const alone = await build({
     ...options,
-    ...compact,
     outdir: folder,
     entryPoints: podEntryPoints(),
     metafile: true,
@@ -116,7 +109,6 @@ export async function bundlePodPrograms(): Promise<Map<string, BundledProgram>> 
   // `outdir` is required, although nothing is written to it.
   const { outputFiles, metafile } = await build({
     ...(await buildOptions()),
-    ...compact,
     entryPoints: podEntryPoints(),
     outdir: '/',
     write: false,
@@ -159,6 +151,9 @@ async function buildOptions(arch: string = process.arch): Promise<BuildOptions> 
     plugins: [sourceSubstitutionPlugin(new Set(Object.keys(scriptSources)), arch)],
     // Only values that depend on the sources are included, so that the same sources always give the same bytes.
     define: { wherryBuild: JSON.stringify(await buildInfo()) },
+    // V8 keeps all source text in memory. Names and short lines are kept, so that stack traces can be read.
+    minifyWhitespace: true,
+    lineLimit: 160,
     legalComments: 'none',
     logLevel: 'warning',
     // CommonJS packages load Node's built-in modules with `require`, which ES modules do not have.

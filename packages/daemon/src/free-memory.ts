@@ -47,9 +47,20 @@ export function freeMemoryWhenIdle(
     }
     const hasGrown = heapBytes >= freedHeapBytes * minGrowth || readYoungBytes() > maxIdleYoungBytes;
     if (busy > maxBusy || heapBytes > maxHeapBytes || !hasGrown) return;
-    globalThis.gc!({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+    collectWithRareCode();
     freedHeapBytes = readHeapBytes();
   }, checkMs).unref();
+}
+
+/**
+ * Also frees the bytecode of functions that have run only a few times, such as those of the start. By default, V8 waits
+ * for six full collections, which an idle daemon may never have.
+ */
+function collectWithRareCode(): void {
+  setFlagsFromString('--bytecode-old-age=1');
+  globalThis.gc!({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+  // The compile cache is valid only with the default.
+  setFlagsFromString('--bytecode-old-age=6');
 }
 
 /** A small heap may grow by only a few MiB before V8 marks it, and each chunk is copied several times. */

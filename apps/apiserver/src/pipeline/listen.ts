@@ -1,4 +1,4 @@
-import { METHODS, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
@@ -12,6 +12,9 @@ import { closeWhenCertificateBecomesValid } from './early-certificate.ts';
 import { headersTimeoutMs, http2Options, maxHeaderBytes, openSession } from './http2.ts';
 import type { RequestState } from './request-state.ts';
 import { sendAnswer } from './respond.ts';
+
+// A static import of node:http would also load Node's WebSocket client.
+const { METHODS } = process.getBuiltinModule('node:http');
 
 export interface AppOptions {
   /** Certificates and keys are PEM texts. */

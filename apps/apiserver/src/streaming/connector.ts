@@ -1,9 +1,12 @@
-import http, { type ClientRequest, type OutgoingHttpHeaders } from 'node:http';
+import type { ClientRequest, OutgoingHttpHeaders } from 'node:http';
 import { Agent, request } from 'node:https';
 import { isIP } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { serviceUnavailable } from '@wherry/apimachinery';
 import { joinHostPort, trustAnchors, type TrustAnchors } from '@wherry/basics';
+
+// A static import of node:http would also load Node's WebSocket client.
+const http = process.getBuiltinModule('node:http');
 
 export interface KubeletIdentity {
   cert: string;

@@ -1,9 +1,12 @@
-import { STATUS_CODES, type ClientRequest, type IncomingMessage } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { internalError, statusError } from '@wherry/apimachinery';
 import { freeRelayedChunks } from '@wherry/daemon/free-memory';
 import { lingerMs } from '@wherry/streaming';
 import { forwardedResponseHeaders } from './forwarded-headers.ts';
+
+// A static import of node:http would also load Node's WebSocket client.
+const { STATUS_CODES } = process.getBuiltinModule('node:http');
 
 /** The response of a backend that has not upgraded the connection. */
 export interface PlainResponse {

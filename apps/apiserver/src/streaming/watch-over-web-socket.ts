@@ -1,7 +1,10 @@
-import { STATUS_CODES, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { Writable, type Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import type { Response } from '../request/context.ts';
+
+// A static import of node:http would also load Node's WebSocket client.
+const { STATUS_CODES } = process.getBuiltinModule('node:http');
 
 /** Whether a request is a watch over a WebSocket, which browsers use. */
 export function isWatchOverWebSocket({ headers, url = '' }: IncomingMessage): boolean {

@@ -42,6 +42,7 @@ const replacements: Readonly<Record<string, Replacement>> = {
   'node:os': { './small-modules.ts': 'homedir hostname networkInterfaces tmpdir' },
   'node:path': { 'path-browserify': 'basename delimiter dirname extname isAbsolute join posix relative resolve sep' },
   'node:path/posix': { 'path-browserify': 'join normalize' },
+  'node:perf_hooks': { absent: 'monitorEventLoopDelay' },
   'node:querystring': {},
   'node:process': { './process.ts': 'env nextTick versions' },
   'node:stream': { 'readable-stream': 'addAbortSignal Duplex PassThrough pipeline Readable Transform Writable' },

@@ -1,8 +1,11 @@
 import { readFile } from 'node:fs/promises';
-import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { readStream } from '@wherry/basics';
 import type { ExtenderSettings } from '../configuration/configuration.ts';
+
+// A static import of node:http would also load Node's WebSocket client.
+const { Agent: HttpAgent, request: httpRequest } = process.getBuiltinModule('node:http');
 
 /** Maximum size of a response. The nodes of a large cluster take about 50 MB. */
 const maxResponseBytes = 256 * 1024 * 1024;

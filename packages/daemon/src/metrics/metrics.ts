@@ -1,5 +1,6 @@
 import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from 'prom-client';
 import { versionInfo } from '../version.ts';
+import { sampleLagWhileScraped } from './event-loop-lag.ts';
 
 export { Counter, Gauge, Histogram, Registry };
 export { queueMetrics, type QueueMetrics } from './queue-metrics.ts';
@@ -61,8 +62,9 @@ export function leaderMetric(registry: Registry, name: string): (leads: boolean)
 }
 
 function collectProcessMetrics(registry: Registry): void {
-  // The default precision of 10 ms would wake an idle daemon a hundred times a second.
-  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 200 });
+  // prom-client's own sampling cannot be turned off, so it gets a period of a day.
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 86_400_000 });
+  sampleLagWhileScraped(registry);
   // No dashboard shows these metrics, and some of them are gauges with the names of counters.
   for (const { name } of registry.getMetricsAsArray())
     if (/^nodejs_(active|heap_space)_/.test(name)) registry.removeSingleMetric(name);

@@ -81,6 +81,8 @@ export function selectApiVersion(newest: string, oldest: string): string {
   return isOlder(newestTested, oldest) ? oldest : newestTested;
 }
 
+/** All versions of the API have the major number 1. A numeric `localeCompare` would load ICU's collation data. */
 function isOlder(version: string, than: string): boolean {
-  return version.localeCompare(than, 'en', { numeric: true }) < 0;
+  const minorOf = (text: string): number => Number(text.split('.')[1]);
+  return minorOf(version) < minorOf(than);
 }

@@ -14,6 +14,8 @@ import { readiness } from './apiserver/readiness.ts';
 import { serverSideApply } from './apiserver/server-side-apply.ts';
 import { trace } from './apiserver/trace.ts';
 import { tracing } from './apiserver/tracing.ts';
+import { atRest } from './at-rest/at-rest.ts';
+import { idleHour } from './at-rest/idle-hour.ts';
 import { apiAddress } from './cluster/api-address.ts';
 import { compose } from './cluster/compose.ts';
 import { controlPlaneBySeed } from './cluster/control-plane-by-seed.ts';
@@ -68,6 +70,8 @@ const parts: Record<string, Part> = {
   'pod-network': podNetwork,
   'proxy-sync': proxySync,
   'proxy-nftables': proxyNftables,
+  'at-rest': atRest,
+  'idle-hour': idleHour,
   'node-at-rest': nodeAtRest,
   memory,
   'add-on-memory': addOnMemory,
@@ -100,6 +104,8 @@ const inSandbox = [
   'csi-pod-start',
   'proxy-nftables',
   'pod-network',
+  'at-rest',
+  'idle-hour',
   'node-at-rest',
   'memory',
   'up',

@@ -1,0 +1,63 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { checkoutRoot } from '../../harness/programs.ts';
+import { releasedVersion } from '../../harness/released.ts';
+import { count, mebibytes, percent, ratio, type Row, type Table } from '../report.ts';
+import { RestingCluster, type Shape, type Usage } from './resting-cluster.ts';
+
+const podCount = Number(process.env['BENCH_PODS'] ?? 20);
+/** The store is compacted every five minutes. */
+const restSeconds = Number(process.env['BENCH_SECONDS'] ?? 300);
+const settleMs = 60_000;
+
+const shapes: Readonly<Record<string, Shape>> = {
+  '`wherry up`': { controlPlanes: 1, hasSystemd: false },
+  'One control plane with systemd': { controlPlanes: 1, hasSystemd: true },
+  'Three control planes together': { controlPlanes: 3, hasSystemd: true },
+};
+
+/** Measures idle clusters, all at the same time. WHERRY_RELEASED adds the same clusters of a released version. */
+export async function atRest(): Promise<Table> {
+  using parts = new DisposableStack();
+  const versions = [{ suffix: '', checkout: checkoutRoot }];
+  const released = process.env['WHERRY_RELEASED'];
+  if (released !== undefined) versions.push({ suffix: ` (${released})`, checkout: releasedVersion().root });
+  const clusters = new Map<string, RestingCluster>();
+  for (const [name, shape] of Object.entries(shapes)) {
+    for (const { suffix, checkout } of versions)
+      clusters.set(name + suffix, parts.use(await RestingCluster.start(clusters.size + 1, checkout, shape)));
+  }
+  const measure = async (): Promise<Usage[]> => {
+    await sleep(settleMs);
+    return Promise.all(clusters.values().map((cluster) => cluster.rest(restSeconds)));
+  };
+  const empty = await measure();
+  await Promise.all(clusters.values().map((cluster) => cluster.addPods(podCount)));
+  const withPods = await measure();
+  return {
+    header: [
+      'A cluster at rest',
+      'share of a core',
+      "Docker's share",
+      'wake-ups',
+      'memory (PSS)',
+      'written in a day',
+      'at the device',
+    ],
+    rows: [...clusters.keys()].flatMap((name, index) => [
+      [name, ...cellsOf(empty[index]!)],
+      [`The same with ${podCount} pods`, ...cellsOf(withPods[index]!)],
+    ]),
+  };
+}
+
+function cellsOf({ perSecond, memoryBytes }: Usage): Row {
+  const inADay = (bytes: number): string => `${ratio((bytes * 86_400) / 1e9)} GB`;
+  return [
+    percent(perSecond.cpuSeconds),
+    percent(perSecond.dockerCpuSeconds),
+    `${count(perSecond.wakeUps)}/s`,
+    mebibytes(memoryBytes),
+    inADay(perSecond.writtenBytes),
+    inADay(perSecond.deviceBytes),
+  ];
+}

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import { LeaderElector, type RestClient } from '@wherry/client';
+import { LeaderElector, type RestClient, slotOfDaemon } from '@wherry/client';
 import type { DaemonContext } from '@wherry/daemon';
 import { leaderMetric } from '@wherry/daemon/metrics';
 import type { flags as table } from './options.ts';
@@ -31,6 +31,8 @@ export async function runAsLeader(
     leaseDurationMs: flags.leaderElectLeaseDuration,
     renewDeadlineMs: flags.leaderElectRenewDeadline,
     retryPeriodMs: flags.leaderElectRetryPeriod,
+    isQuiet: true,
+    slot: slotOfDaemon(client, flags),
     onStartedLeading(leading, tenure) {
       leads(true);
       return work(leading, tenure);

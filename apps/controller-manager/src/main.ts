@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { followServers, RestClient } from '@wherry/client';
+import { followServers, RestClient, slotOfDaemon } from '@wherry/client';
 import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
 import { runDaemon } from '@wherry/daemon';
 import { queueMetrics, requestMetrics } from '@wherry/daemon/metrics';
@@ -38,8 +38,11 @@ runDaemon({
     const open = (until: AbortSignal) =>
       openControllers({ client, controllers: wanted(), log, observeQueue, metrics }, until);
     const { manifestsDir: folder, manifestsKubeconfig: kubeconfig, manifestsSyncPeriod: syncPeriodMs } = options;
+    const election = { isQuiet: true, slot: slotOfDaemon(client, options) };
     const manifests =
-      folder && kubeconfig ? new ManifestsController({ folder, kubeconfig, client, log, syncPeriodMs }) : undefined;
+      folder && kubeconfig
+        ? new ManifestsController({ folder, kubeconfig, client, log, syncPeriodMs, election })
+        : undefined;
     await Promise.all([
       options.leaderElect ? runAsLeader(context, client, open) : open(signal)(signal),
       manifests?.run(signal),

@@ -1,6 +1,7 @@
 import {
   booleanFlag,
   durationFlag,
+  electionFlags,
   integerFlag,
   listFlag,
   stringFlag,
@@ -28,15 +29,7 @@ export const flags = {
     ['*'],
   ),
   leaderElect: booleanFlag('Elect a leader, so that only one of several controller managers is active at a time', true),
-  leaderElectLeaseDuration: durationFlag(
-    'Time that other candidates wait after the last renewal before they take over the leadership',
-    15_000,
-  ),
-  leaderElectRenewDeadline: durationFlag(
-    'Time that the leader keeps trying to renew its leadership before it gives up',
-    10_000,
-  ),
-  leaderElectRetryPeriod: durationFlag('Time between attempts to acquire or renew the leadership', 2_000),
+  ...electionFlags,
   leaderElectResourceName: stringFlag('Name of the Lease used for leader election', 'kube-controller-manager'),
   leaderElectResourceNamespace: stringFlag('Namespace of the Lease used for leader election', 'kube-system'),
   manifestsDir: stringFlag('Folder with manifests to keep applied; it is read only if root alone can change it'),

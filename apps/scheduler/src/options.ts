@@ -1,6 +1,6 @@
-import { booleanFlag, durationFlag, integerFlag, stringFlag, tracingFlags } from '@wherry/daemon';
+import { booleanFlag, electionFlags, integerFlag, stringFlag, tracingFlags } from '@wherry/daemon';
 
-/** The flags of the scheduler, with upstream's names and defaults. */
+/** The flags of the scheduler, with upstream's names. */
 export const flags = {
   kubeconfig: stringFlag('Path to a kubeconfig file with the address of the apiserver and the credentials for it'),
   apiserversFile: stringFlag('File that keeps the current addresses of the apiservers, in place of --kubeconfig'),
@@ -17,15 +17,7 @@ export const flags = {
   tlsPrivateKeyFile: stringFlag('File with the private key of --tls-cert-file (PEM)'),
   clientCaFile: stringFlag('CA bundle for verifying client certificates (PEM)'),
   leaderElect: booleanFlag('Elect a leader, so that only one of several schedulers is active at a time', true),
-  leaderElectLeaseDuration: durationFlag(
-    'Time that other candidates wait after the last renewal before they take over the leadership',
-    15_000,
-  ),
-  leaderElectRenewDeadline: durationFlag(
-    'Time that the leader keeps trying to renew its leadership before it gives up',
-    10_000,
-  ),
-  leaderElectRetryPeriod: durationFlag('Time between attempts to acquire or renew the leadership', 2_000),
+  ...electionFlags,
   leaderElectResourceName: stringFlag('Name of the Lease used for leader election', 'kube-scheduler'),
   leaderElectResourceNamespace: stringFlag('Namespace of the Lease used for leader election', 'kube-system'),
   ...tracingFlags,

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
-import { type ClientConfig, followServers, LeaderElector, RestClient } from '@wherry/client';
+import { type ClientConfig, followServers, LeaderElector, RestClient, slotOfDaemon } from '@wherry/client';
 import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
 import type { DaemonContext, FlagValues } from '@wherry/daemon';
 import { leaderMetric, requestMetrics } from '@wherry/daemon/metrics';
@@ -86,6 +86,8 @@ async function lead(
     leaseDurationMs: flags.leaderElectLeaseDuration,
     renewDeadlineMs: flags.leaderElectRenewDeadline,
     retryPeriodMs: flags.leaderElectRetryPeriod,
+    isQuiet: true,
+    slot: slotOfDaemon(client, flags),
     onStartedLeading(leader, tenure) {
       leads(true);
       return work(leader, tenure);

@@ -1,3 +1,4 @@
+export { electionFlags } from './election-flags.ts';
 export {
   booleanFlag,
   durationFlag,

@@ -176,6 +176,7 @@ function descriptionOf(spec: FlagTable[string]): string {
 
 /** Returns the default of a flag as a user would type it, or an empty string if it has none. */
 export function flagDefaultText(spec: FlagTable[string]): string {
+  if (spec.default === undefined) return '';
   return spec.type === 'duration' ? `${Number(spec.default) / 1000}s` : formatDefault(spec.default, spec.separator);
 }
 

@@ -2,7 +2,15 @@ import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import { EventRecorder, LeaderElector, loadKubeconfig, pause, RestClient, systemClock } from '@wherry/client';
+import {
+  EventRecorder,
+  LeaderElector,
+  loadKubeconfig,
+  pause,
+  RestClient,
+  systemClock,
+  type Slot,
+} from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import { Applier } from './apply.ts';
 import { parseManifestFiles, type ParsedManifests } from './parse.ts';
@@ -16,6 +24,7 @@ export interface ManifestsOptions {
   /** The client of the controller-manager, for reads and Events. */
   readonly client: RestClient;
   readonly log: Logger;
+  readonly election?: { readonly isQuiet: boolean; readonly slot: Slot | undefined };
   /** The interval between repairs of the objects. */
   readonly syncPeriodMs: number;
   /** The interval between reads of the folder. */
@@ -81,6 +90,7 @@ export class ManifestsController {
     const text = await readFile(path, 'utf8');
     await using writer = new RestClient({ ...loadKubeconfig({ path }).config, userAgent: 'wherry-manifests' });
     const elector = new LeaderElector({
+      ...this.#options.election,
       client: writer,
       lease,
       identity: `${hostname()}_${randomUUID()}`,

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import type { IpFamily } from '../core/family.ts';
 import type { ProxyFlags } from '../flags.ts';
@@ -80,7 +80,8 @@ export async function checkIpv6IsOn(root = '/proc/sys'): Promise<void> {
 export async function ensureSysctl(sysctl: Sysctl, root = '/proc/sys'): Promise<SysctlOutcome> {
   const file = `${root}/${sysctl.path}`;
   try {
-    const before = (await readFile(file, 'utf8')).trim();
+    // This runs after each sync. A read of /proc waits for no disk, and the thread pool would cost ten wake-ups.
+    const before = readFileSync(file, 'utf8').trim();
     if (before === sysctl.value) return { kind: 'present' };
     await writeFile(file, sysctl.value);
     return { kind: 'set', before };

@@ -61,6 +61,8 @@ export function hostDaemons(paths: ClusterPaths, host: Host): Component[] {
     const args = [...component.args];
     if (daemonsWithApiserverList(host).includes(daemon))
       args.push(`--apiservers-file=${apiserverListPath(paths, daemon)}`);
+    if (members.length === 1 && (daemon === 'controller-manager' || daemon === 'scheduler'))
+      args.push(...members.map(({ url }) => `--local-apiserver=${url}`));
     if (familiesOf(networking).includes(6)) args.push(ipv6ListenFlags[daemon]);
     return { ...component, args: withExtraArgs(args, extraArgs[daemon]) };
   });

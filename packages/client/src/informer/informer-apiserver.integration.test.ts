@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { startTestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { eventually } from '@wherry/harness/wait';
 import { Informer } from './informer.ts';
-import { LeaderElector } from '../leader-elector.ts';
+import { LeaderElector } from '../election/leader-elector.ts';
 import { RestClient } from '../rest/rest-client.ts';
 
 const configMap = (name: string, value: string): ConfigMap => ({

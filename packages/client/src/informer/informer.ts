@@ -1,4 +1,4 @@
-import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import {
   isExpired,
   isTooLargeResourceVersion,
@@ -8,6 +8,7 @@ import {
 } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import { tracing, type TraceHeaders } from '@wherry/basics';
+import { pause, systemClock } from '../clock.ts';
 import { deadline } from '../deadline.ts';
 import {
   initialInformerState,
@@ -165,9 +166,7 @@ export class Informer<T extends KubeObject> {
       case 'watching':
         return this.#watch(state.resourceVersion, signal);
       case 'waiting':
-        await sleep(state.delayMs, undefined, { signal }).catch((error: unknown) => {
-          if (!signal.aborted) throw error;
-        });
+        await pause(systemClock, state.delayMs, signal);
         return { type: 'waited' };
     }
   }

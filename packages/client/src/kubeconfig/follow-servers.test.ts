@@ -93,6 +93,22 @@ test('stays on a working server that is no longer announced, and later fails ove
   expect(() => client.useServers(['ftp://x'])).toThrow('is not an http or https URL');
 });
 
+test('reads through one connection until it fails', async () => {
+  const ports: (number | undefined)[] = [];
+  await using server = await startFakeServer((request, response) => {
+    const code = [200, 403, 200, 500][ports.length] ?? 200;
+    ports.push(request.socket.remotePort);
+    sendJson(response, code, code === 200 ? { data: { kubeconfig: '{}' } } : { kind: 'Status', code });
+  });
+  await using client = new RestClient(server.config);
+  const stop = new AbortController();
+  const following = followServers(client, { signal: stop.signal, log: silent, periodMs: 5 });
+  await eventually(() => ports.length >= 6);
+  stop.abort();
+  await following;
+  expect(ports.slice(0, 6).map((port) => ports.indexOf(port))).toEqual([0, 0, 0, 0, 4, 4]);
+});
+
 const gone = 'https://127.0.0.1:1';
 
 /** Starts a cluster that announces only its own server, and a client whose kubeconfig has only a server that is gone. */

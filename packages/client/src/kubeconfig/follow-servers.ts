@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { readTextFile, writeFileAtomically } from '@wherry/basics';
-import { clusterEntryOf, clusterServers, parseKubeconfig, type KubeconfigFile } from './kubeconfig-file.ts';
-import { RestClient } from '../rest/rest-client.ts';
+import { ClusterInfoReader } from './cluster-info-reader.ts';
+import { clusterEntryOf, type KubeconfigFile } from './kubeconfig-file.ts';
+import type { RestClient } from '../rest/rest-client.ts';
 import { readServerList, writeServerList } from './server-list.ts';
 
 export interface FollowServersOptions {
@@ -23,9 +24,6 @@ export interface FollowServersOptions {
 }
 
 const defaultPeriodMs = 60_000;
-const requestTimeoutMs = 10_000;
-/** Public ConfigMap with the addresses of the apiservers. Hosts also read it when they join the cluster. */
-const clusterInfoPath = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
 
 /**
  * Updates the apiserver addresses of a client from the ConfigMap cluster-info, until the signal aborts. In a cluster
@@ -37,9 +35,10 @@ export async function followServers(client: RestClient, options: FollowServersOp
   if (client.config.ca === undefined || client.config.insecureSkipTlsVerify === true) return;
   const follower = new ServerFollower(client, options);
   follower.addSavedServers();
+  const reader = new ClusterInfoReader(client);
   while (!signal.aborted) {
     try {
-      follower.useAnnounced(await fetchAnnouncedServers(client, signal));
+      follower.useAnnounced(await reader.readServers(signal));
     } catch (error) {
       log.debug({ err: error }, 'cannot update the list of servers');
       // `wherry maintain` may have restored a lost file.
@@ -49,6 +48,7 @@ export async function followServers(client: RestClient, options: FollowServersOp
     // sleep() rejects only if the signal aborts.
     await sleep(periodMs * (0.75 + random() / 2), undefined, { signal, ref: false }).catch(() => undefined);
   }
+  reader.close();
 }
 
 /** Keeps the addresses of a client equal to those in its file. */
@@ -116,23 +116,6 @@ export function nextServers(known: readonly string[], announced: readonly string
   if (ownServer === undefined || announced.length === 0) return undefined;
   const next = [...new Set([ownServer, ...announced])];
   return next.length === known.length && next.every((server) => known.includes(server)) ? undefined : next;
-}
-
-/**
- * Reads the apiserver addresses from cluster-info. The request is anonymous, so it needs no permissions for the client.
- */
-async function fetchAnnouncedServers(client: RestClient, signal: AbortSignal): Promise<string[]> {
-  const { config } = client;
-  const servers = await client.trustedServers(signal);
-  await using anonymous = new RestClient({ servers, ca: config.ca, tlsServerName: config.tlsServerName });
-  const found = await anonymous.request<{ data?: Record<string, string> }>({
-    method: 'GET',
-    path: clusterInfoPath,
-    signal,
-    timeoutMs: requestTimeoutMs,
-  });
-  const { clusters = [] } = parseKubeconfig(found.data?.['kubeconfig'] ?? '', '/');
-  return clusters?.length === 1 && clusters[0] !== undefined ? clusterServers(clusters[0].cluster) : [];
 }
 
 async function updateKubeconfig(file: string, servers: readonly string[]): Promise<void> {

@@ -24,6 +24,7 @@ import {
   type TransportRequest,
   type TransportResponse,
 } from '../transport/transport.ts';
+import type { Http2Liveness } from '../transport/http2-transport.ts';
 import type { Upgraded } from '../transport/upgrade.ts';
 import { readBody, retryAfterDelay, retryAfterSeconds, toResponseError } from './response.ts';
 import { baseUrl, parseServer, pathOnServer } from './server-url.ts';
@@ -41,6 +42,8 @@ export interface RestClientOptions {
    * @param get reads a path through the new connection
    */
   readonly verifyServer?: VerifyServer | undefined;
+  /** The times of the pings that find a dead connection. By default they depend on the number of servers. */
+  readonly liveness?: Http2Liveness | undefined;
 }
 
 const requestTimeoutMs = 60_000;
@@ -71,7 +74,7 @@ export class RestClient implements RequestSender, AsyncDisposable {
     this.#credentials = new Credentials(config);
     this.#warn = options.warn;
     this.#verifyServer = options.verifyServer;
-    this.#pool = new ServerPool(servers, this.#prepareIdentity(config));
+    this.#pool = new ServerPool(servers, this.#prepareIdentity(config), options.liveness);
   }
 
   /**

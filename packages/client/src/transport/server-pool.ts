@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConnectTiming } from './connect.ts';
-import { defaultLiveness } from './http2-transport.ts';
+import { defaultLiveness, type Http2Liveness } from './http2-transport.ts';
 import type { Transport } from './transport.ts';
 
 /** Opens a connection with the identity of a client. */
@@ -20,6 +20,7 @@ const failOverTiming = { connectTimeoutMs: 2_000, liveness: { idleMs: 2_000, pin
  * one is delayed by up to a second, so that many retrying callers open no more connections than a single one.
  */
 export class ServerPool {
+  readonly #liveness: Http2Liveness | undefined;
   #servers: readonly URL[];
   #connect: Connect;
   #index = 0;
@@ -31,7 +32,8 @@ export class ServerPool {
   #lastFailureMs = 0;
   #closed = false;
 
-  constructor(servers: readonly URL[], connect: Connect) {
+  constructor(servers: readonly URL[], connect: Connect, liveness?: Http2Liveness) {
+    this.#liveness = liveness;
     this.#servers = servers;
     this.#connect = connect;
   }
@@ -126,9 +128,12 @@ export class ServerPool {
 
   /** The time limit grows with each failed attempt, because a server may be slow rather than dead. */
   #connectTiming(): ConnectTiming {
-    if (this.#servers.length === 1) return { connectTimeoutMs, liveness: defaultLiveness };
+    if (this.#servers.length === 1) return { connectTimeoutMs, liveness: this.#liveness ?? defaultLiveness };
     const timeoutMs = failOverTiming.connectTimeoutMs * 2 ** Math.min(this.#failedAttempts, 4);
-    return { ...failOverTiming, connectTimeoutMs: Math.min(connectTimeoutMs, timeoutMs) };
+    return {
+      connectTimeoutMs: Math.min(connectTimeoutMs, timeoutMs),
+      liveness: this.#liveness ?? failOverTiming.liveness,
+    };
   }
 
   #use(transport: Transport): Transport {

@@ -43,8 +43,6 @@ const controllerFiles = {
   tokenKey: generateKeyPairSync('ec', { namedCurve: 'prime256v1' }).privateKey,
 };
 const restartMs = 1_000;
-/** With the default of two seconds, Leases would cause a third of all requests. */
-const leaderElectRetryPeriod = 7_000;
 
 /** The apiserver, two candidates for each Lease, and simulated nodes. */
 export class Cluster {
@@ -151,7 +149,7 @@ export class Cluster {
 function runDaemon(daemon: Daemon, services: object, client: RestClient): Promise<void> {
   const contextOf = <F extends object>(table: F, given: object) => {
     const flags = Object.fromEntries(Object.entries(table).map(([name, flag]) => [name, flag.default]));
-    return { ...services, flags: { ...flags, leaderElectRetryPeriod, ...given } } as unknown as DaemonContext<F>;
+    return { ...services, flags: { ...flags, ...given } } as unknown as DaemonContext<F>;
   };
   if (daemon === 'scheduler')
     return runSchedulerWith(contextOf(schedulerFlags, { securePort: 0 }), client, defaultConfiguration);

@@ -1,11 +1,11 @@
 import type { Lease } from '@wherry/api';
 import { describe, expect, test } from 'vitest';
 import { eventually } from '@wherry/harness/wait';
-import { readBody, sendJson, startFakeServer, type Request, type Response } from './testing/fake-server.ts';
+import { readBody, sendJson, startFakeServer, type Request, type Response } from '../testing/fake-server.ts';
 import { claimLease, mayAcquire, observeLease, releaseLease } from './leader-election-state.ts';
 import { LeaderElector } from './leader-elector.ts';
-import { RestClient } from './rest/rest-client.ts';
-import { systemClock } from './clock.ts';
+import { RestClient } from '../rest/rest-client.ts';
+import { systemClock } from '../clock.ts';
 
 describe('a candidate', () => {
   const currentLease = {

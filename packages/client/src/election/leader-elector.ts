@@ -1,10 +1,23 @@
 import { isConflict, isNotFound } from '@wherry/apimachinery';
 import { leases, type Lease } from '@wherry/api';
-import { pause, systemClock, type Clock } from './clock.ts';
-import { deadline } from './deadline.ts';
+import { pause, systemClock, type Clock } from '../clock.ts';
+import { deadline } from '../deadline.ts';
 import { claimLease, mayAcquire, observeLease, releaseLease, type ObservedLease } from './leader-election-state.ts';
-import type { ResourceClient } from './rest/resource-client.ts';
-import type { RestClient } from './rest/rest-client.ts';
+import { LeaseWatch } from './lease-watch.ts';
+import {
+  hasRivalMark,
+  isLong,
+  longTimes,
+  needsRivalMark,
+  shortTimes,
+  specForSlot,
+  withRivalMark,
+  withSlot,
+  type LeaseTimes,
+  type Slot,
+} from './long-lease.ts';
+import type { ResourceClient } from '../rest/resource-client.ts';
+import type { RestClient } from '../rest/rest-client.ts';
 
 export interface LeaderElectorOptions {
   readonly client: RestClient;
@@ -14,6 +27,13 @@ export interface LeaderElectorOptions {
   readonly leaseDurationMs?: number | undefined;
   readonly renewDeadlineMs?: number | undefined;
   readonly retryPeriodMs?: number | undefined;
+  /**
+   * Whether to watch the Lease and renew it less often. Without the verbs list and watch, the candidate reports errors
+   * and polls. It has no effect if one of the three times is given.
+   */
+  readonly isQuiet?: boolean | undefined;
+  /** Allows a quiet leader to write a long Lease. */
+  readonly slot?: Slot | undefined;
   /** Clock for renewals and for the age of Leases. Request timeouts always use the system clock. */
   readonly clock?: Clock | undefined;
   /**
@@ -37,44 +57,60 @@ export interface LeaderElectorOptions {
 export class LeaderElector {
   readonly #options: LeaderElectorOptions;
   readonly #leases: ResourceClient<Lease>;
-  readonly #durationMs: number;
-  readonly #renewDeadlineMs: number;
+  readonly #isQuiet: boolean;
+  /** The times of all Leases but long ones. */
+  readonly #times: LeaseTimes;
   readonly #retryPeriodMs: number;
   readonly #clock: Clock;
+  #watch: LeaseWatch | undefined;
+  /** The Lease from the last read or write, and never from the watch. */
   #lease: Lease | undefined;
   #observed: ObservedLease | undefined;
   #reportedLeader = '';
   #tenure: AbortController | undefined;
-  /** Time of the last renewal while the work of a leader runs. */
-  #renewedMs: number | undefined;
+  /** The last successful write. Its times count from the request, because rivals may see it before the response. */
+  #written = { sentMs: 0, times: shortTimes };
+  #isWorking = false;
 
   /** Creates a candidate. @throws {Error} if the durations would allow two leaders at the same time */
   constructor(options: LeaderElectorOptions) {
     this.#options = options;
     this.#leases = options.client.resource(leases);
-    this.#durationMs = options.leaseDurationMs ?? 15_000;
-    this.#renewDeadlineMs = options.renewDeadlineMs ?? 10_000;
-    this.#retryPeriodMs = options.retryPeriodMs ?? 2_000;
+    const { leaseDurationMs, renewDeadlineMs, retryPeriodMs } = options;
+    checkElectionTimes(leaseDurationMs, renewDeadlineMs, retryPeriodMs);
+    this.#isQuiet = options.isQuiet === true && (leaseDurationMs ?? renewDeadlineMs ?? retryPeriodMs) === undefined;
+    this.#retryPeriodMs = retryPeriodMs ?? defaultRetryPeriodMs;
+    const givenTimes = {
+      durationMs: leaseDurationMs ?? defaultDurationMs,
+      renewDeadlineMs: renewDeadlineMs ?? defaultRenewDeadlineMs,
+      renewPeriodMs: this.#retryPeriodMs,
+    };
+    this.#times = this.#isQuiet ? shortTimes : givenTimes;
     this.#clock = options.clock ?? systemClock;
-    checkElectionTimes(this.#durationMs, this.#renewDeadlineMs, this.#retryPeriodMs);
   }
 
   get isLeader(): boolean {
-    return this.#observed?.holder === this.#options.identity;
+    return this.#lease?.spec.holderIdentity === this.#options.identity;
   }
 
   /** Upstream's health check `leaderElection`: it fails if the work of a leader continues long after its Lease has expired. */
   checkHealth(): true | string {
-    const sinceMs = this.#clock.monotonicMs() - (this.#renewedMs ?? Infinity);
-    return (
-      sinceMs <= this.#durationMs + maxOverrunMs ||
-      `failed election to renew leadership on lease ${this.#options.lease.name}`
-    );
+    const { sentMs, times } = this.#written;
+    if (!this.#isWorking || this.#clock.monotonicMs() <= sentMs + times.durationMs + maxOverrunMs) return true;
+    return `failed election to renew leadership on lease ${this.#options.lease.name}`;
   }
 
   /** Waits for leadership and leads. Returns when leadership is lost or the signal aborts, and can be called again. */
   async run(signal: AbortSignal): Promise<void> {
+    const { client, lease, onError } = this.#options;
+    if (this.#isQuiet) this.#watch = new LeaseWatch(client, lease, onError);
+    const ended = new AbortController();
+    await Promise.all([this.#watch?.run(ended.signal), this.#runTerm(signal).finally(() => ended.abort())]);
+  }
+
+  async #runTerm(signal: AbortSignal): Promise<void> {
     if (!(await this.#acquire(signal))) return this.#endTenure();
+    this.#isWorking = true;
     this.#tenure ??= new AbortController();
     const leadership = new AbortController();
     let failure: unknown;
@@ -89,7 +125,7 @@ export class LeaderElector {
     const lost = await this.#renew(signal, leadership.signal);
     leadership.abort();
     await work;
-    this.#renewedMs = undefined;
+    this.#isWorking = false;
     if (!lost) {
       this.#endTenure();
       await this.#releaseLease();
@@ -100,10 +136,35 @@ export class LeaderElector {
 
   async #acquire(signal: AbortSignal): Promise<boolean> {
     while (!signal.aborted) {
-      if (await this.#tryAcquireOrRenew(signal, this.#renewDeadlineMs)) return true;
-      await pause(this.#clock, this.#retryPeriodMs * (1 + Math.random() * 1.2), signal);
+      if (await this.#tryAcquireOrRenew(signal, this.#times.renewDeadlineMs)) return true;
+      await this.#standBy(signal);
     }
     return false;
+  }
+
+  /** Waits for the next attempt to acquire the Lease. With a working watch, that is the moment at which it expires. */
+  async #standBy(signal: AbortSignal): Promise<void> {
+    const watch = this.#watch;
+    const pollPeriodMs = this.#retryPeriodMs * (1 + Math.random() * 1.2);
+    // If the Lease is free, the last attempt has failed, and must not be repeated at once.
+    if (watch === undefined || this.#timeToExpiryMs() <= 0) return pause(this.#clock, pollPeriodMs, signal);
+    const pollAtMs = this.#clock.monotonicMs() + pollPeriodMs;
+    while (!signal.aborted) {
+      const mustPoll = !watch.isWatching || needsRivalMark(watch.lease);
+      const waitMs = Math.min(this.#timeToExpiryMs(), mustPoll ? pollAtMs - this.#clock.monotonicMs() : Infinity);
+      if (waitMs <= 0) return;
+      const news = await watch.next(this.#clock, waitMs, signal);
+      if (news === 'gap') return;
+      if (news === 'change') this.#observe(watch.lease);
+      this.#reportNewLeader();
+    }
+  }
+
+  #timeToExpiryMs(): number {
+    const observed = this.#observed;
+    const nowMs = this.#clock.monotonicMs();
+    if (observed === undefined || mayAcquire(observed, this.#options.identity, nowMs)) return 0;
+    return observed.sinceMs + observed.durationMs - nowMs;
   }
 
   /**
@@ -111,19 +172,36 @@ export class LeaderElector {
    * elector was stopped
    */
   async #renew(signal: AbortSignal, workSignal: AbortSignal): Promise<boolean> {
-    let lastMs = this.#clock.monotonicMs();
-    let startMs = lastMs;
     const stop = AbortSignal.any([signal, workSignal]);
+    const retryPeriodMs = this.#isQuiet ? quietRetryPeriodMs : this.#retryPeriodMs;
     for (;;) {
-      this.#renewedMs = lastMs;
-      // The period includes the last attempt, so that a slow write leaves the next one as much time as possible.
-      await pause(this.#clock, Math.max(startMs + this.#retryPeriodMs - this.#clock.monotonicMs(), 0), stop);
+      const { sentMs, times } = this.#written;
+      await this.#waitForRenewal(sentMs + times.renewPeriodMs, stop);
+      let startMs = this.#clock.monotonicMs();
+      // A write may shorten a long Lease even if its response is lost.
+      const deadlineMs = Math.min(sentMs + times.renewDeadlineMs, startMs + this.#times.renewDeadlineMs);
+      while (!stop.aborted && !(await this.#tryAcquireOrRenew(signal, deadlineMs - startMs))) {
+        if (!signal.aborted && (!this.#tenure || this.#clock.monotonicMs() >= deadlineMs)) return true;
+        await this.#pauseUntil(Math.min(startMs + retryPeriodMs, deadlineMs), stop);
+        startMs = this.#clock.monotonicMs();
+      }
       if (stop.aborted) return false;
-      startMs = this.#clock.monotonicMs();
-      if (await this.#tryAcquireOrRenew(signal, lastMs + this.#renewDeadlineMs - startMs)) lastMs = startMs;
-      else if (!signal.aborted && (!this.#tenure || this.#clock.monotonicMs() - lastMs >= this.#renewDeadlineMs))
-        return true;
     }
+  }
+
+  /** Waits until `dueMs`, or until the Lease may be lost or too long. */
+  async #waitForRenewal(dueMs: number, signal: AbortSignal): Promise<void> {
+    const watch = this.#watch;
+    if (watch === undefined) return this.#pauseUntil(dueMs, signal);
+    while ((await watch.next(this.#clock, Math.max(dueMs - this.#clock.monotonicMs(), 0), signal)) === 'change') {
+      const { lease } = watch;
+      if (lease?.spec.holderIdentity !== this.#options.identity) return;
+      if ((isLong(lease) && hasRivalMark(lease)) || this.#clock.monotonicMs() >= dueMs) return;
+    }
+  }
+
+  #pauseUntil(dueMs: number, signal: AbortSignal): Promise<void> {
+    return pause(this.#clock, Math.max(dueMs - this.#clock.monotonicMs(), 0), signal);
   }
 
   async #tryAcquireOrRenew(signal: AbortSignal, timeoutMs: number): Promise<boolean> {
@@ -138,7 +216,6 @@ export class LeaderElector {
   }
 
   async #claimLease(caller: AbortSignal, timeoutMs: number): Promise<boolean> {
-    const { identity } = this.#options;
     const limit = deadline(caller, timeoutMs, () => new Error('the lease could not be renewed in time'));
     const { signal } = limit;
     try {
@@ -152,7 +229,7 @@ export class LeaderElector {
         if (renewed !== undefined) return true;
       }
       const current = await this.#get(signal);
-      this.#observed = observeLease(this.#observed, current?.spec, this.#clock.monotonicMs());
+      this.#observe(current);
       const isRestored = isRenewedEarlier(current, this.#lease);
       this.#lease = current;
       if (isRestored && this.#tenure !== undefined) {
@@ -161,7 +238,10 @@ export class LeaderElector {
         return false;
       }
       if (!this.isLeader) this.#endTenure();
-      if (!mayAcquire(this.#observed, identity, this.#clock.monotonicMs())) return false;
+      if (current !== undefined && this.#timeToExpiryMs() > 0) {
+        if (needsRivalMark(current)) await this.#leases.update(withRivalMark(current), { signal });
+        return false;
+      }
       await (current === undefined ? this.#create(signal) : this.#update(current, signal));
       return true;
     } finally {
@@ -179,20 +259,34 @@ export class LeaderElector {
     }
   }
 
-  async #create(signal: AbortSignal): Promise<Lease> {
-    const spec = claimLease(undefined, this.#options.identity, this.#durationMs, this.#clock.epochMs());
-    return this.#recordLease(await this.#leases.create({ metadata: { ...this.#options.lease }, spec }, { signal }));
+  #create(signal: AbortSignal): Promise<Lease> {
+    const spec = claimLease(undefined, this.#options.identity, this.#times.durationMs, this.#clock.epochMs());
+    const lease = { metadata: { ...this.#options.lease }, spec };
+    return this.#write(this.#times, () => this.#leases.create(lease, { signal }));
   }
 
-  async #update(old: Lease, signal: AbortSignal): Promise<Lease> {
-    const spec = claimLease(old.spec, this.#options.identity, this.#durationMs, this.#clock.epochMs());
-    return this.#recordLease(await this.#leases.update({ ...old, spec: { ...old.spec, ...spec } }, { signal }));
+  #update(old: Lease, signal: AbortSignal): Promise<Lease> {
+    const { identity, slot } = this.#options;
+    // Without a watch, the leader would not notice the mark of a rival.
+    const isAlone = this.isLeader && this.#watch?.isWatching && slot?.isAlone() && !hasRivalMark(old);
+    const times = isAlone ? longTimes : this.#times;
+    const spec = claimLease(old.spec, identity, times.durationMs, this.#clock.epochMs());
+    const lease = withSlot({ ...old, spec: { ...old.spec, ...spec } }, isAlone ? slot : undefined);
+    return this.#write(times, () => this.#leases.update(lease, { signal }));
   }
 
-  #recordLease(lease: Lease): Lease {
+  async #write(times: LeaseTimes, send: () => Promise<Lease>): Promise<Lease> {
+    const sentMs = this.#clock.monotonicMs();
+    const lease = await send();
+    this.#written = { sentMs, times };
     this.#lease = lease;
-    this.#observed = observeLease(this.#observed, lease.spec, this.#clock.monotonicMs());
+    this.#observe(lease);
     return lease;
+  }
+
+  #observe(lease: Lease | undefined): void {
+    const spec = lease && specForSlot(lease, this.#options.slot);
+    this.#observed = observeLease(this.#observed, spec, this.#clock.monotonicMs());
   }
 
   async #releaseLease(): Promise<void> {
@@ -231,12 +325,21 @@ function isRenewedEarlier(lease: Lease | undefined, than: Lease | undefined): bo
   return Date.parse(lease?.spec.renewTime ?? '') < Date.parse(than?.spec.renewTime ?? '');
 }
 
+const defaultDurationMs = 15_000;
+const defaultRenewDeadlineMs = 10_000;
+const defaultRetryPeriodMs = 2_000;
+/** A quiet leader starts a renewal later, so it repeats a failed one sooner. */
+const quietRetryPeriodMs = 1_000;
 const releaseTimeoutMs = 2_000;
 /** Time that the work of a leader may need to end after its Lease has expired, as in upstream. */
 const maxOverrunMs = 20_000;
 
 /** @throws {Error} with upstream's message if a leader could not renew its Lease in time */
-export function checkElectionTimes(durationMs: number, renewDeadlineMs: number, retryPeriodMs: number): void {
+export function checkElectionTimes(
+  durationMs: number = defaultDurationMs,
+  renewDeadlineMs: number = defaultRenewDeadlineMs,
+  retryPeriodMs: number = defaultRetryPeriodMs,
+): void {
   if (durationMs <= renewDeadlineMs) throw new Error('leaseDuration must be greater than renewDeadline');
   if (renewDeadlineMs <= retryPeriodMs * 1.2) {
     throw new Error('renewDeadline must be greater than retryPeriod*JitterFactor');

@@ -1,5 +1,5 @@
 import type { LeaseSpec } from '@wherry/api';
-import { formatMicroTime } from './clock.ts';
+import { formatMicroTime } from '../clock.ts';
 
 /**
  * The Lease as a candidate saw it last. The clocks of other candidates are not trusted. A Lease has expired if it has

@@ -34,6 +34,11 @@ const exceptions: readonly Exception[] = [
     why: 'every write changes them, also one that changes nothing else',
   },
   { objects: isOne('Lease'), changes: /^spec/, why: 'leases are renewed every few seconds' },
+  {
+    objects: isOne('Lease'),
+    changes: /^metadata\.annotations(: |\.wherry\.io\/(slot|rival-of): )/,
+    why: 'candidates annotate a long Lease',
+  },
   { objects: isOne('Node'), changes: /^status/, why: 'kubelets report every few seconds' },
   {
     objects: isOne('Node'),

@@ -16,6 +16,7 @@ import { Applier } from './apply.ts';
 import { parseManifestFiles, type ParsedManifests } from './parse.ts';
 import { ProblemReporter } from './problems.ts';
 import { readManifestFolder, type ManifestFile, type ManifestFolder } from './read-folder.ts';
+import { watchFolder } from './watch-folder.ts';
 
 export interface ManifestsOptions {
   readonly folder: string;
@@ -33,6 +34,9 @@ export interface ManifestsOptions {
 
 const lease = { namespace: 'kube-system', name: 'cluster-manifests' };
 const defaultCheckPeriodMs = 3_000;
+/** An empty folder is watched. This period is for changes without an event, such as a mount. */
+const emptyCheckPeriodMs = 30_000;
+const minEventGapMs = 200;
 
 /**
  * Keeps the manifests in a folder applied (docs/manifests.md).
@@ -56,8 +60,27 @@ export class ManifestsController {
 
   /** Runs until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
+    await this.#waitForManifests(signal);
     await Promise.all([this.#followFolder(signal), this.#compete(signal)]);
     await this.#events.flush();
+  }
+
+  /** Most clusters never have a manifest, and should not pay for frequent reads. */
+  async #waitForManifests(signal: AbortSignal): Promise<void> {
+    const { folder, log } = this.#options;
+    let changed: AbortSignal | undefined;
+    while (!signal.aborted) {
+      try {
+        if (changed === undefined || changed.aborted) changed = watchFolder(folder, signal);
+      } catch (error) {
+        return log.info({ err: error, path: folder }, 'cannot watch the folder of manifests, polling it');
+      }
+      const { files, problems } = await readManifestFolder(folder);
+      if (files.length > 0 || problems.length > 0) return;
+      await pause(systemClock, emptyCheckPeriodMs, changed);
+      // Other files may change all the time.
+      if (changed.aborted) await pause(systemClock, minEventGapMs, signal);
+    }
   }
 
   async #followFolder(signal: AbortSignal): Promise<void> {

@@ -112,6 +112,17 @@ test('a leader stops in time if it does not learn that it has shortened its Leas
   expect(world.violations).toEqual([]);
 });
 
+test('the first term counts from the request for the Lease, and not from its response', async () => {
+  const world = new ElectionWorld();
+  const leader = world.start({});
+  leader.fault = 'slow responses';
+  await pass(9);
+  expect(world.leaders.size).toBe(1);
+  leader.fault = 'silent';
+  await pass(2);
+  expect(world.leaders.size).toBe(0);
+});
+
 test('the slot of an earlier holder does not shorten the Lease of another program', () => {
   const { slot } = inSlot('a');
   const { metadata } = withSlot({ metadata: { name: 'x' }, spec: { holderIdentity: 'ours' } }, slot);

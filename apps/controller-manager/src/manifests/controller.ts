@@ -2,12 +2,21 @@ import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import { EventRecorder, LeaderElector, loadKubeconfig, pause, RestClient, systemClock } from '@wherry/client';
+import {
+  EventRecorder,
+  LeaderElector,
+  loadKubeconfig,
+  pause,
+  RestClient,
+  systemClock,
+  type Slot,
+} from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import { Applier } from './apply.ts';
 import { parseManifestFiles, type ParsedManifests } from './parse.ts';
 import { ProblemReporter } from './problems.ts';
 import { readManifestFolder, type ManifestFile, type ManifestFolder } from './read-folder.ts';
+import { watchFolder } from './watch-folder.ts';
 
 export interface ManifestsOptions {
   readonly folder: string;
@@ -16,6 +25,7 @@ export interface ManifestsOptions {
   /** The client of the controller-manager, for reads and Events. */
   readonly client: RestClient;
   readonly log: Logger;
+  readonly election?: { readonly isQuiet: boolean; readonly slot: Slot | undefined };
   /** The interval between repairs of the objects. */
   readonly syncPeriodMs: number;
   /** The interval between reads of the folder. */
@@ -24,6 +34,9 @@ export interface ManifestsOptions {
 
 const lease = { namespace: 'kube-system', name: 'cluster-manifests' };
 const defaultCheckPeriodMs = 3_000;
+/** An empty folder is watched. This period is for changes without an event, such as a mount. */
+const emptyCheckPeriodMs = 30_000;
+const minEventGapMs = 200;
 
 /**
  * Keeps the manifests in a folder applied (docs/manifests.md).
@@ -47,8 +60,27 @@ export class ManifestsController {
 
   /** Runs until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
+    await this.#waitForManifests(signal);
     await Promise.all([this.#followFolder(signal), this.#compete(signal)]);
     await this.#events.flush();
+  }
+
+  /** Most clusters never have a manifest, and should not pay for frequent reads. */
+  async #waitForManifests(signal: AbortSignal): Promise<void> {
+    const { folder, log } = this.#options;
+    let changed: AbortSignal | undefined;
+    while (!signal.aborted) {
+      try {
+        if (changed === undefined || changed.aborted) changed = watchFolder(folder, signal);
+      } catch (error) {
+        return log.info({ err: error, path: folder }, 'cannot watch the folder of manifests, polling it');
+      }
+      const { files, problems } = await readManifestFolder(folder);
+      if (files.length > 0 || problems.length > 0) return;
+      await pause(systemClock, emptyCheckPeriodMs, changed);
+      // Other files may change all the time.
+      if (changed.aborted) await pause(systemClock, minEventGapMs, signal);
+    }
   }
 
   async #followFolder(signal: AbortSignal): Promise<void> {
@@ -81,6 +113,7 @@ export class ManifestsController {
     const text = await readFile(path, 'utf8');
     await using writer = new RestClient({ ...loadKubeconfig({ path }).config, userAgent: 'wherry-manifests' });
     const elector = new LeaderElector({
+      ...this.#options.election,
       client: writer,
       lease,
       identity: `${hostname()}_${randomUUID()}`,

@@ -21,6 +21,7 @@ export function userFacingCommand(url: string = import.meta.url): string {
 const mainFiles: Readonly<Record<string, string>> = {
   'check-operator': 'standalone/src/check-operator/main.ts',
   envtest: 'standalone/src/envtest/main.ts',
+  'maintain-if-due': 'wherry/src/maintain-if-due.ts',
   play: 'standalone/src/play/main.ts',
   supervise: 'wherry/src/supervise.ts',
 };

@@ -51,6 +51,25 @@ function replaceableFiles(host: Host): string[] {
 const isHealthy = (host: Host): Promise<boolean> =>
   eventually(`${host.name} is healthy`, async () => (await host.wherry(['status'])).code === 0, 240_000);
 
+test('the timer skips the maintenance of an unchanged host, until a file or an image is lost', async () => {
+  for (const host of [plane, worker]) {
+    const start = () => host.ok(['systemctl', 'start', host.unitOf('maintenance')]);
+    const isSkipped = async (): Promise<void> => {
+      await start();
+      const record = host.read(join(host.home, 'run/maintenance.json'));
+      await start();
+      expect(host.read(join(host.home, 'run/maintenance.json'))).toBe(record);
+    };
+    await eventually(isSkipped);
+    damage(host, ['kube-proxy.kubeconfig']);
+    await eventually(isSkipped);
+    expect(await host.logOf('maintenance')).toMatch(/kube-proxy.kubeconfig .* written again/);
+    await host.ok(['docker', `--host=${host.runtimeEndpoint}`, 'rmi', '--force', 'wherry/cluster-dns:1']);
+    await eventually(isSkipped);
+    expect(await host.logOf('maintenance')).toContain('image wherry/cluster-dns:1 restored');
+  }
+});
+
 test('the table of files is complete', () => {
   expect([plane, worker].flatMap(unknownFiles)).toEqual([]);
 });

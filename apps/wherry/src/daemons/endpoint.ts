@@ -1,7 +1,11 @@
-import http from 'node:http';
 import https from 'node:https';
+import { createSecureContext, type SecureContext } from 'node:tls';
 
+// An import would also load Node's WebSocket client, which needs 4 MiB.
+const http = process.getBuiltinModule('node:http');
 const maxTextLength = 8_192;
+/** All requests share one context without authorities, which saves time and memory. */
+let secureContext: SecureContext | undefined;
 
 /**
  * Requests a local health endpoint without verifying its certificate.
@@ -19,7 +23,9 @@ export function readEndpoint(
   timeoutMs: number,
   onConnect: () => void = () => undefined,
 ): Promise<{ status: number; text: string } | Error> {
+  secureContext ??= createSecureContext({ ca: [] });
   const options = {
+    secureContext,
     headers: { 'user-agent': 'wherry' },
     timeout: timeoutMs,
     rejectUnauthorized: false,

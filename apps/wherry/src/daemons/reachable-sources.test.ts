@@ -32,8 +32,8 @@ test('sources that a daemon imports dynamically are found too', () => {
   expect(found.filter((path) => path.includes('.test.'))).toEqual([]);
 });
 
-test('the supervisor loads neither the command line nor the API client', () => {
+test.each(['supervise', 'maintain-if-due'])('%s loads neither the command line nor the API client', (program) => {
   const isLarge = (path: string): boolean =>
     /\/(commands|kubectl|client|api|command-line(?!\/src\/errors))\//.test(path.slice(installationFolder().length));
-  expect([...findReachableSources(programPath('supervise'))].filter(isLarge)).toEqual([]);
+  expect([...findReachableSources(programPath(program))].filter(isLarge)).toEqual([]);
 });

@@ -73,7 +73,7 @@ export function hasUpServices(paths: ClusterPaths): boolean {
   return existsSync(upServiceFolder(paths)) && !existsSync(join(paths.state, 'services'));
 }
 
-function serviceFolder(paths: ClusterPaths): string {
+export function serviceFolder(paths: ClusterPaths): string {
   return hasUpServices(paths) ? upServiceFolder(paths) : join(paths.state, 'services');
 }
 

@@ -1,12 +1,14 @@
 import { once } from 'node:events';
-import { get, type IncomingMessage } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import { protocolAt } from '../host/choose-runtime.ts';
 
+// An import would also load Node's WebSocket client, which needs 4 MiB.
+const http = process.getBuiltinModule('node:http');
 const timeoutMs = 10_000;
 
 /**
  * Returns the names for which the runtime has no image, or undefined if nothing listens on its socket. The supervisor
- * calls this all the time, so it does not load the client for Docker, which needs much memory.
+ * calls this, so it does not load the client for Docker, which needs much memory.
  */
 export async function findMissingImages(endpoint: string, names: readonly string[]): Promise<string[] | undefined> {
   const protocol = await protocolAt(endpoint, timeoutMs);
@@ -17,6 +19,10 @@ export async function findMissingImages(endpoint: string, names: readonly string
   return names.filter((_, index) => !isPresent[index]);
 }
 
+export function requestDocker(endpoint: string, path: string, signal?: AbortSignal): ClientRequest {
+  return http.get({ socketPath: endpoint.replace(/^unix:\/\//, ''), path, agent: false, signal });
+}
+
 async function askCri(endpoint: string, names: readonly string[]): Promise<boolean[]> {
   const { connectCri, inspectImage } = await import('@wherry/cri');
   using cri = connectCri(endpoint, timeoutMs);
@@ -24,13 +30,7 @@ async function askCri(endpoint: string, names: readonly string[]): Promise<boole
 }
 
 async function askDocker(endpoint: string, name: string): Promise<boolean> {
-  const socketPath = endpoint.replace(/^unix:\/\//, '');
-  const request = get({
-    socketPath,
-    path: `/images/${name}/json`,
-    agent: false,
-    signal: AbortSignal.timeout(timeoutMs),
-  });
+  const request = requestDocker(endpoint, `/images/${name}/json`, AbortSignal.timeout(timeoutMs));
   const [response] = (await once(request, 'response')) as [IncomingMessage];
   await Promise.all([once(request, 'close'), response.toArray()]);
   if (response.statusCode === 200 || response.statusCode === 404) return response.statusCode === 200;

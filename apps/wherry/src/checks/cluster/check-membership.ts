@@ -13,7 +13,7 @@ import type { ClusterPaths } from '../../host/paths.ts';
 import { wherryCommandLine } from '../../host/processes/processes.ts';
 import { checkFiles } from '../files/repair-files.ts';
 import { checkRanges, gatherRoutes } from '../host/check-ranges.ts';
-import { findLostImages } from '../lost-parts.ts';
+import { findLostImages } from '../lost-images.ts';
 import { checkApiAddress } from './check-apiservers.ts';
 import { checkClusterDns, checkOtherNodes, checkOtherPods, internalIpOf } from './check-network.ts';
 

@@ -65,9 +65,7 @@ export function findLostServices(paths: ClusterPaths, host: Host): Damage[] {
 
 /** Returns the lost files of the owner that settings name, such as the keys of encryption. Daemons check their content. */
 export function findLostSettingsFiles(paths: ClusterPaths, host: Host): Damage[] {
-  const extraArgs = extraArgsOf(host);
-  const programs = new Set(hostDaemons(paths, host).map(({ app, name }) => (app ?? name) as DaemonName));
-  return filesInFlags([...programs].flatMap((program) => extraArgs[program] ?? [])).flatMap(({ name, path }) => {
+  return settingsFiles(paths, host).flatMap(({ name, path }) => {
     const size = statSync(path, { throwIfNoEntry: false })?.size;
     // Other files, such as a list of tokens, may be empty.
     if (size !== undefined && (size > 0 || name !== 'encryption-provider-config')) return [];
@@ -75,6 +73,12 @@ export function findLostSettingsFiles(paths: ClusterPaths, host: Host): Damage[]
     const remedy = host.role === 'worker' ? 'write the file again' : copyRemedy(paths, [{ path: resolve(path) }]);
     return [{ files: [path], problem, remedy }];
   });
+}
+
+export function settingsFiles(paths: ClusterPaths, host: Host): ReturnType<typeof filesInFlags> {
+  const extraArgs = extraArgsOf(host);
+  const programs = new Set(hostDaemons(paths, host).map(({ app, name }) => (app ?? name) as DaemonName));
+  return filesInFlags([...programs].flatMap((program) => extraArgs[program] ?? []));
 }
 
 function recordsOf(paths: ClusterPaths, host: Host): RecordFile[] {

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { bool, type CommandSpec, defineCommand, UsageError } from '@wherry/command-line';
 import { demoImage, recordImage } from '../../add-ons/images/image-record.ts';
 import { updateAdminKubeconfig } from '../../certs/users/admin-user.ts';
@@ -8,9 +8,11 @@ import { requireHost, updateHost } from '../../host/host.ts';
 import { withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
+import { idleRecordPath } from '../../life-cycle/maintenance/idle-record.ts';
 import { lookForSplit } from '../../life-cycle/maintenance/look-for-split.ts';
-import { findClusterWork, hasPendingWork } from '../../life-cycle/maintenance/pending-work.ts';
-import { unreportedBackupsPath } from '../../store/backups/schedule.ts';
+import { type ClusterWork, findClusterWork, hasPendingWork } from '../../life-cycle/maintenance/pending-work.ts';
+import { recordIdleHost } from '../../life-cycle/maintenance/record-idle-host.ts';
+import { hasUnreportedBackups } from '../../store/backups/schedule.ts';
 import { homeFlag } from '../flags.ts';
 
 export const maintainCommand: CommandSpec = defineCommand({
@@ -34,17 +36,16 @@ Each host runs this command by itself, at its start and regularly afterwards. It
     requireRoot('wherry maintain');
     const paths = clusterPaths(flags.home || undefined);
     if (flags['demo-image']) await recordDemoImage(paths);
+    let isIdle = false;
     try {
-      if (!(await hasPendingWork(paths, io.now()))) return;
-      using lock = new DisposableStack();
-      lock.use(await lockHost(paths));
-      // The command runs every two minutes, and rarely needs the code that does the work.
-      const { maintainHost } = await import('../../life-cycle/maintenance/maintain.ts');
-      await maintainHost(paths, out, io.now(), () => lock.dispose());
+      isIdle = !(await hasPendingWork(paths, io.now()));
+      if (!isIdle) await doHostWork(paths, out, io.now);
     } finally {
-      await withPlainErrors(() => doClusterWork(paths, out));
+      const work = await withPlainErrors(() => doClusterWork(paths, out));
+      isIdle &&= work === 'none';
       await withPlainErrors(() => lookForSplit(paths, out, io.now()));
     }
+    if (isIdle) await recordIdleHost(paths, io.now());
   },
 });
 
@@ -56,8 +57,17 @@ export async function recordDemoImage(paths: ClusterPaths): Promise<void> {
   recordImage(paths, demoImage);
 }
 
-async function doClusterWork(paths: ClusterPaths, out: (text: string) => void): Promise<void> {
-  if (existsSync(unreportedBackupsPath(paths))) {
+async function doHostWork(paths: ClusterPaths, out: (text: string) => void, now: () => Date): Promise<void> {
+  using lock = new DisposableStack();
+  lock.use(await lockHost(paths));
+  rmSync(idleRecordPath(paths), { force: true });
+  // The command rarely needs the code that does the work.
+  const { maintainHost } = await import('../../life-cycle/maintenance/maintain.ts');
+  await maintainHost(paths, out, now(), () => lock.dispose());
+}
+
+async function doClusterWork(paths: ClusterPaths, out: (text: string) => void): Promise<ClusterWork> {
+  if (hasUnreportedBackups(paths)) {
     const { repeatBackupReports } = await import('../../life-cycle/backups/report-backup.ts');
     await repeatBackupReports(paths);
   }
@@ -66,8 +76,9 @@ async function doClusterWork(paths: ClusterPaths, out: (text: string) => void): 
     const { keepFollowingPlan } = await import('../../life-cycle/rotation/follow-plan.ts');
     await keepFollowingPlan(paths, out);
   }
-  if (work !== 'admin') return;
+  if (work !== 'admin') return work;
   using _lock = await lockHost(paths);
   const isReplaced = await withHostClient(paths, (client) => updateAdminKubeconfig(paths, client));
   if (isReplaced) out('admin.kubeconfig issued again\n');
+  return work;
 }

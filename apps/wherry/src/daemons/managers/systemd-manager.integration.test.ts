@@ -278,7 +278,7 @@ describe('daemons as systemd units', () => {
     const timer = service.replace('.service', '.timer');
     await services.scheduleMaintenance();
     expect(calls).toEqual(['daemon-reload', `enable --now ${timer}`]);
-    expect(readFileSync(join(folder(), service), 'utf8')).toContain(`main.ts maintain --home=${home}\n`);
+    expect(readFileSync(join(folder(), service), 'utf8')).toContain(`maintain-if-due.ts --home=${home}\n`);
     await services.endMaintenance();
     await services.endMaintenance();
     expect(calls.slice(2)).toEqual([`disable --now ${timer}`, `stop ${service}`, 'daemon-reload']);

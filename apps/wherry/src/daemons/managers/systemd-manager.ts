@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProgram, writeFileAtomicallySync } from '@wherry/basics';
-import { deployFilePath } from '@wherry/bundle/program-path';
+import { deployFilePath, programPath } from '@wherry/bundle/program-path';
 import type { Damage } from '../../host/files/record-file.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { formatLogLine } from '../../host/processes/log-line.ts';
 import { readFileIfExists, startTimeOf } from '../../host/processes/proc.ts';
-import { daemonEnvironment, wherryCommandLine } from '../../host/processes/processes.ts';
+import { daemonEnvironment, homeArgs } from '../../host/processes/processes.ts';
 import {
   readServiceFile,
   readServiceFiles,
@@ -30,7 +30,7 @@ export interface SystemdHost {
   run(program: 'systemctl' | 'journalctl', args: readonly string[]): Promise<string>;
 }
 
-const hostSystemd: SystemdHost = {
+export const hostSystemd: SystemdHost = {
   unitFolder: '/etc/systemd/system',
   run: (program, args) => runProgram(program, args, { timeoutMs }),
 };
@@ -137,7 +137,7 @@ function maintenanceTimer(
 }
 
 function maintenanceUnits(paths: ClusterPaths): [service: Unit, timer: Unit] {
-  const command = wherryCommandLine(paths, 'maintain');
+  const command = [process.execPath, programPath('maintain-if-due'), ...homeArgs(paths)];
   const facts = { home: paths.home, command, environment: {} };
   const unit = (kind: 'service' | 'timer'): Unit => ({
     name: unitName(paths, 'maintenance').replace(/service$/, kind),

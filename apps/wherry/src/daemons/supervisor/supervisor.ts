@@ -1,8 +1,9 @@
 import { mkdirSync } from 'node:fs';
+import { watchFolders } from '../../host/files/file-changes.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { signalProcess, startTimeOf } from '../../host/processes/proc.ts';
+import { hasEnded, signalProcess, startTimeOf } from '../../host/processes/proc.ts';
 import { logFilePath, removePidFile, startProcess } from '../../host/processes/processes.ts';
-import { readServiceFiles, hasUpServices } from '../service-files.ts';
+import { readServiceFiles, hasUpServices, serviceFolder } from '../service-files.ts';
 import { findSupervisedDaemon, findDaemonInProc, hasLoggedStopSignal } from './daemon-process.ts';
 import { LivenessMonitor } from './liveness-monitor.ts';
 import { rotateLog } from './rotate-log.ts';
@@ -15,9 +16,8 @@ import {
 } from './supervise-plan.ts';
 import { readSupervisorState, removeSupervisorState, writeSupervisorState } from './supervisor-state.ts';
 
-/** Interval at which processes are checked, because daemons of an earlier supervisor send no exit event. */
+/** Delay after an error or a changed file. Daemons of an earlier supervisor send no exit event, and are polled at it. */
 const pollMs = 1_000;
-const logCheckMs = 2_000;
 
 /** A program to keep running. With `health`, it is also restarted if it hangs. */
 export type Service = DesiredService & { readonly health?: { url: string } };
@@ -35,7 +35,7 @@ export interface SuperviseOptions {
   log(line: string): void;
 }
 
-/** Keeps the daemons of one cluster running. It acts once a second, when a daemon ends, and after `wake`. */
+/** Keeps the daemons of one cluster running. It acts when a daemon ends, a file changes or a check is due, and after `wake`. */
 export class Supervisor {
   readonly #paths: ClusterPaths;
   readonly #options: SuperviseOptions;
@@ -46,7 +46,8 @@ export class Supervisor {
   #histories: ServiceHistories;
   #searchedProc = false;
   #lastError = '';
-  #logsCheckedAt = 0;
+  /** The running processes that this supervisor has started. */
+  readonly #children = new Set<number | undefined>();
   #onWake: () => void = () => undefined;
   #wakeRequested = false;
 
@@ -74,18 +75,40 @@ export class Supervisor {
     try {
       for (;;) {
         this.#wakeRequested = false;
-        const wakeAt = this.#reconcileOrLog();
+        using _files = this.#wakeAfterFileChanges();
+        const wakeAt = this.#reconcileOrLog() ?? Number.POSITIVE_INFINITY;
+        using _adopted = this.#wakeAfterAdoptedExit();
         if (Object.keys(this.#histories).length === 0) {
           // The files are read again, because a daemon may have been added since the last step.
           const isDone = (exitWhenEmpty || this.#hadServices) && this.#services().length === 0;
           if (signal.aborted || isDone) return;
         }
-        await this.#sleep(Math.max(0, Math.min(pollMs, (wakeAt ?? Number.POSITIVE_INFINITY) - Date.now())));
+        await this.#sleep(Math.max(0, Math.min(this.#monitor.checkMs, wakeAt - Date.now())));
       }
     } finally {
       signal.removeEventListener('abort', wakeUp);
       removeSupervisorState(this.#paths);
     }
+  }
+
+  /** The delay keeps the supervisor's own writes from causing a busy loop. */
+  #wakeAfterFileChanges(): Disposable {
+    const stack = new DisposableStack();
+    const folders = [this.#paths.run];
+    if (this.#options.services === undefined) folders.push(serviceFolder(this.#paths));
+    let timer: NodeJS.Timeout | undefined;
+    stack.defer(() => clearTimeout(timer));
+    stack.use(watchFolders(folders, () => (timer ??= setTimeout(() => this.wake(), pollMs))));
+    return stack;
+  }
+
+  #wakeAfterAdoptedExit(): Disposable | undefined {
+    const pids = Object.values(this.#histories).flatMap(({ pid }) => pid ?? []);
+    const adopted = pids.filter((pid) => !this.#children.has(pid));
+    if (adopted.length === 0) return undefined;
+    return setInterval(() => {
+      if (adopted.some(hasEnded)) this.wake();
+    }, pollMs);
   }
 
   #services(): readonly Service[] {
@@ -102,7 +125,7 @@ export class Supervisor {
       const message = (error as Error).message;
       if (message !== this.#lastError) this.#options.log(`error: ${message}`);
       this.#lastError = message;
-      return undefined;
+      return Date.now() + pollMs;
     }
   }
 
@@ -139,10 +162,7 @@ export class Supervisor {
     }
     this.#histories = history;
     this.#saveState();
-    this.#rotateLogs(
-      services.map(({ name }) => name),
-      now,
-    );
+    for (const { name } of [...services, { name: 'supervisor' }]) rotateLog(logFilePath(this.#paths, name));
     return plan.wakeAt;
   }
 
@@ -175,12 +195,14 @@ export class Supervisor {
     const ended = (reason: string): void => {
       this.#options.log(`${name} ended: ${reason}`);
       this.#lastEnds[name] = reason;
+      this.#children.delete(pid);
       // The event can arrive after the start of the next process.
       const isLatest = (this.#histories[name]?.pid ?? pid) === pid;
       if (isLatest && ['exit code 0', 'signal SIGTERM'].includes(reason)) this.#markTerminated(name);
       this.wake();
     };
     const pid = startProcess(this.#paths, name, action.command, ended, this.#options.output);
+    this.#children.add(pid);
     this.#options.log(`started ${name}${pid === undefined ? '' : ` (process ${pid})`}`);
     return pid;
   }
@@ -196,12 +218,6 @@ export class Supervisor {
     // Commands find the supervisor by this file, so it is also written if it was lost.
     if (JSON.stringify(state) !== JSON.stringify(readSupervisorState(this.#paths)))
       writeSupervisorState(this.#paths, state);
-  }
-
-  #rotateLogs(names: readonly string[], now: number): void {
-    if (now - this.#logsCheckedAt < logCheckMs) return;
-    this.#logsCheckedAt = now;
-    for (const name of [...names, 'supervisor']) rotateLog(logFilePath(this.#paths, name));
   }
 
   #sleep(ms: number): Promise<void> {

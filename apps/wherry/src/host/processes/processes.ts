@@ -51,7 +51,7 @@ export function supervisorCommandLine(paths: ClusterPaths, ...args: string[]): s
   return [process.execPath, programPath('supervise'), ...args, ...homeArgs(paths)];
 }
 
-function homeArgs(paths: ClusterPaths): string[] {
+export function homeArgs(paths: ClusterPaths): string[] {
   return paths.state === clusterPaths().state ? [] : [`--home=${paths.home}`];
 }
 

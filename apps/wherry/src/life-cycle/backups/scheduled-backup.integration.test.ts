@@ -6,7 +6,7 @@ import { writeProgress } from '../../certs/rotation/host-progress.ts';
 import { stages } from '../../certs/rotation/stages.ts';
 import { checkBackups } from '../../checks/cluster/check-backups.ts';
 import { writeHost } from '../../host/host.ts';
-import { isBackupDue } from '../../store/backups/schedule.ts';
+import { isBackupDue, nextBackupMs } from '../../store/backups/schedule.ts';
 import { HostWithVolumes } from '../../testing/host-with-volumes.ts';
 import { openDirectoryForKeys } from './backup-directory.ts';
 
@@ -31,6 +31,13 @@ function backUp(time: string) {
   vi.setSystemTime(dateOf(time));
   return host.wherry('backup', '--scheduled');
 }
+
+test('the time of the next backup is the first at which one is due', async () => {
+  await backUp('01T08');
+  const atMs = await nextBackupMs(host.paths, host.record, dateOf('01T08'));
+  expect(await isBackupDue(host.paths, host.record, new Date(atMs - 1))).toBe(false);
+  expect(await isBackupDue(host.paths, host.record, new Date(atMs))).toBe(true);
+});
 
 test.for([
   ['is gone', 'mkdir usb'],

@@ -13,7 +13,8 @@ import { readPlan } from '../../certs/rotation/plan.ts';
 import { findNewAdminGroup } from '../../certs/users/admin-user.ts';
 import { findDamagedCredentials } from '../../checks/files/damaged-credentials.ts';
 import { needsRepair } from '../../checks/files/repair-files.ts';
-import { hasLostParts, mustMove, hasLostSecondaryAddress } from '../../checks/lost-parts.ts';
+import { findLostImages } from '../../checks/lost-images.ts';
+import { hasLostKubeletLink, mustMove, hasLostSecondaryAddress } from '../../checks/lost-parts.ts';
 import type { Host } from '../../config/host.ts';
 import { findLostApiserverLists } from '../../daemons/apiserver-lists.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
@@ -27,29 +28,33 @@ import { isBackupDue } from '../../store/backups/schedule.ts';
 const restartGraceMs = 86_400_000;
 const apiTimeoutMs = 5_000;
 
-/** Whether `wherry maintain` has anything to do. */
+/** Whether `wherry maintain` has anything to do. `recordIdleHost` must list all inputs of these checks. */
 export async function hasPendingWork(paths: ClusterPaths, now: Date): Promise<boolean> {
   const host = findCompleteHost(paths);
   if (host === undefined) return false;
   if (needsRepair(paths, host) || findLostApiserverLists(paths, host).length > 0) return true;
   if (mustMove(host) || hasLostSecondaryAddress(host) || certificatesToRenew(paths, host, now).length > 0) return true;
   const old = daemonsWithOldCertificates(paths, await chooseDaemonManager(paths, host).list(), now);
-  return old.length > 0 || (await hasLostParts(paths, host)) || (await isBackupDue(paths, host, now));
+  if (old.length > 0 || hasLostKubeletLink(paths)) return true;
+  const lostImages = (await findLostImages(paths, host)) ?? [];
+  return lostImages.length > 0 || (await isBackupDue(paths, host, now));
 }
 
+export type ClusterWork = 'keys' | 'admin' | 'none' | 'unknown';
+
 /** Asks the API whether this host must follow a rotation of keys, or replace its admin.kubeconfig. */
-export async function findClusterWork(paths: ClusterPaths): Promise<'keys' | 'admin' | undefined> {
+export async function findClusterWork(paths: ClusterPaths): Promise<ClusterWork> {
   const host = findCompleteHost(paths);
-  if (host === undefined || findDamagedCredentials(paths, host).length > 0) return undefined;
+  if (host === undefined || findDamagedCredentials(paths, host).length > 0) return 'unknown';
   const signal = AbortSignal.timeout(apiTimeoutMs);
   await using client = openHostClient(paths);
   try {
     const plan = await readPlan(client, readFileSync(join(paths.pki, 'ca.crt'), 'utf8'), signal);
     if (plan && (plan.state === 'running' || readProgress(paths, plan).stage < plan.stage)) return 'keys';
-    return (await findNewAdminGroup(paths, client, signal)) === undefined ? undefined : 'admin';
+    return (await findNewAdminGroup(paths, client, signal)) === undefined ? 'none' : 'admin';
   } catch (error) {
     // `wherry status` reports an API that does not answer, or refuses this host.
-    if (signal.aborted || isTemporaryFailure(error) || statusOf(error) !== undefined) return undefined;
+    if (signal.aborted || isTemporaryFailure(error) || statusOf(error) !== undefined) return 'unknown';
     throw error;
   }
 }

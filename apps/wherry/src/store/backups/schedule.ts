@@ -1,7 +1,7 @@
-import { readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { parseDuration, readBackupRecord, shellWord } from '@wherry/basics';
-import { type BackupDirectory, goneDirectoryProblem } from '@wherry/store/backup-directory';
+import { backupRecordName, parseDuration, readBackupRecord, shellWord } from '@wherry/basics';
+import { type BackupDirectory, directoryRecordName, goneDirectoryProblem } from '@wherry/store/backup-directory';
 import { findBackupsOfMember } from '@wherry/store/backup-files';
 import { isRotating } from '../../certs/rotation/stages.ts';
 import { type HostBackup, makesArchives } from '../../config/backup-settings.ts';
@@ -74,6 +74,25 @@ export function unreportedBackupsPath(paths: ClusterPaths): string {
   return join(paths.kubeletRoot, 'unreported-backups.json');
 }
 
+export function hasUnreportedBackups(paths: ClusterPaths): boolean {
+  return existsSync(unreportedBackupsPath(paths));
+}
+
+/** Returns a time before which no backup is due, unless the schedule or one of `backupInputs` changes. */
+export async function nextBackupMs(paths: ClusterPaths, host: Host, now: Date): Promise<number> {
+  const schedule = scheduleOf(paths, host);
+  if (schedule === undefined) return Infinity;
+  if (isBackupRunning(paths) || goneDirectoryProblem(schedule) !== undefined) return now.getTime();
+  return (await planBackup(paths, schedule, now.getTime())).atMs;
+}
+
+export function backupInputs(paths: ClusterPaths, host: Host): string[] {
+  const schedule = scheduleOf(paths, host);
+  if (schedule === undefined) return [];
+  const records = [backupRecordName, directoryRecordName].map((name) => join(paths.kubeletRoot, name));
+  return [schedule.directory, paths.pki, ...records];
+}
+
 export function isBackupRunning(paths: ClusterPaths): boolean {
   return isFileLocked(lockPath(paths));
 }
@@ -93,27 +112,15 @@ export async function findDueBackup(
 ): Promise<{ schedule: BackupSchedule; existing?: string } | undefined> {
   const schedule = scheduleOf(paths, host);
   if (schedule === undefined || isBackupRunning(paths)) return undefined;
-  const { directory, member, intervalMs, command } = schedule;
   const nowMs = now.getTime();
-  const { failure, succeededAtMs = 0 } = readBackupRecord(paths.kubeletRoot) ?? {};
-  const pauseMs = isSlow(schedule) ? Math.min(slowRetryMs, intervalMs) : retryMs;
+  const { failure } = readBackupRecord(paths.kubeletRoot) ?? {};
+  const pauseMs = isSlow(schedule) ? Math.min(slowRetryMs, schedule.intervalMs) : retryMs;
   if (Math.abs(nowMs - (failure?.atMs ?? 0)) < pauseMs) return undefined;
   // The attempt fails, and so the metric reports the directory.
   if (goneDirectoryProblem(schedule) !== undefined) return { schedule };
-  // Backups that are older than the authority on this host may belong to an earlier cluster, or have its old keys. A
-  // rotation changes the file several times, and only the last change counts.
-  const setUpMs = isRotating(paths) ? 0 : changedMs(join(paths.pki, 'ca.crt'));
-  const backups = await findScheduledBackups(directory, member, makesArchives(schedule));
-  // File names have whole seconds. Times in the future come from a wrong clock, and are ignored.
-  const isAfterSetUp = (atMs: number): boolean => atMs + 1_000 > setUpMs || setUpMs > nowMs;
-  const latest = backups.find(({ atMs }) => atMs <= nowMs && isAfterSetUp(atMs));
-  if (latest !== undefined && latest.atMs + intervalMs > nowMs) {
-    // One volume must not make the host save and copy all others over and over.
-    if (failure?.isPartial && failure.atMs >= latest.atMs) return undefined;
-    if (command !== undefined && succeededAtMs < latest.atMs)
-      return { schedule, existing: join(directory, latest.name) };
-    if (failure === undefined) return undefined;
-  }
+  const { atMs, existing } = await planBackup(paths, schedule, nowMs);
+  if (atMs > nowMs) return undefined;
+  if (existing !== undefined) return { schedule, existing };
   if (host.role === 'worker') return { schedule };
   for (const { url } of controlPlanesOf(host))
     if ((await healthProblem({ url, path: '/readyz' })) === undefined) return { schedule };
@@ -134,6 +141,29 @@ export async function findScheduledBackups(
   for (const backup of findBackupsOfMember(member, names ?? []))
     if ((await isBackupFile(join(directory, backup.name))) === areArchives) found.push(backup);
   return found;
+}
+
+async function planBackup(
+  paths: ClusterPaths,
+  schedule: BackupSchedule,
+  nowMs: number,
+): Promise<{ atMs: number; existing?: string }> {
+  const { directory, member, intervalMs, command } = schedule;
+  const { failure, succeededAtMs = 0 } = readBackupRecord(paths.kubeletRoot) ?? {};
+  // Backups that are older than the authority on this host may belong to an earlier cluster, or have its old keys. A
+  // rotation changes the file several times, and only the last change counts.
+  const setUpMs = isRotating(paths) ? 0 : changedMs(join(paths.pki, 'ca.crt'));
+  const backups = await findScheduledBackups(directory, member, makesArchives(schedule));
+  // File names have whole seconds. Times in the future come from a wrong clock, and are ignored.
+  const isAfterSetUp = (atMs: number): boolean => atMs + 1_000 > setUpMs || setUpMs > nowMs;
+  const latest = backups.find(({ atMs }) => atMs <= nowMs && isAfterSetUp(atMs));
+  if (latest === undefined || latest.atMs + intervalMs <= nowMs) return { atMs: nowMs };
+  const regular = { atMs: latest.atMs + intervalMs };
+  // One volume must not make the host save and copy all others over and over.
+  if (failure?.isPartial && failure.atMs >= latest.atMs) return regular;
+  if (command !== undefined && succeededAtMs < latest.atMs)
+    return { atMs: nowMs, existing: join(directory, latest.name) };
+  return failure === undefined ? regular : { atMs: nowMs };
 }
 
 function lockPath(paths: ClusterPaths): string {

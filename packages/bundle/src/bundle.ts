@@ -19,11 +19,11 @@ const sharedPrograms = [
   'wherry',
   'check-operator',
   'envtest',
+  'maintain-if-due',
   'play',
+  'supervise',
   'compose',
 ] as const;
-/** Small programs that run all the time. Shared files would make them load much code that they do not use. */
-const smallPrograms = ['supervise', 'maintain-if-due'] as const;
 /** Scripts that run in a separate process or thread. */
 const scriptSources: Readonly<Record<string, string>> = {
   'bind-sub-path': 'apps/kubelet/src/volumes/nfs/bind-sub-path.ts',
@@ -62,11 +62,6 @@ export async function bundlePrograms(
     splitting: true,
     metafile: true,
   });
-  const small = await Promise.all(
-    smallPrograms.map((app) =>
-      build({ ...options, outdir: folder, entryPoints: mainFiles([app]), splitting: true, metafile: true }),
-    ),
-  );
   // Each of these programs is a single file, because its container image contains only that file.
   const alone = await build({
     ...options,
@@ -74,7 +69,7 @@ export async function bundlePrograms(
     entryPoints: podEntryPoints(),
     metafile: true,
   });
-  const outputs = [shared, ...small, alone].flatMap(({ metafile }) => Object.values(metafile.outputs));
+  const outputs = [shared, alone].flatMap(({ metafile }) => Object.values(metafile.outputs));
   const unnamedOutput = outputs.find(
     ({ entryPoint, exports }) => entryPoint !== undefined && exports.join() === 'default',
   );

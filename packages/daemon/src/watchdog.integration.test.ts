@@ -1,5 +1,5 @@
-import { execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -26,18 +26,14 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-const senders = ['perl', 'systemd-notify'];
-
-test.each(senders)('notifies systemd with %s, with a long limit only while it loads or is debugged', async (sender) => {
-  const program = execFileSync('sh', ['-c', `command -v ${sender}`], { encoding: 'utf8' }).trim();
-  symlinkSync(program, join(folder, sender));
+test('notifies systemd again and again, with a long limit only while it loads or is debugged', async () => {
   const socket = join(folder, 'notify');
   const mock = spawn('perl', ['-e', mockProgram, socket], { stdio: ['ignore', 'pipe', 'inherit'] });
   stop.push(() => mock.kill('SIGKILL'));
   const lines = createInterface({ input: mock.stdout })[Symbol.asyncIterator]();
   expect((await lines.next()).value).toBe('bound');
 
-  const env = { ...process.env, PATH: folder, NOTIFY_SOCKET: socket, WATCHDOG_USEC: '300000' };
+  const env = { ...process.env, NOTIFY_SOCKET: socket, WATCHDOG_USEC: '300000' };
   const daemon = spawn(process.execPath, ['--inspect-port=127.0.0.1:0', fakeDaemon], { env, stdio: 'ignore' });
   stop.push(() => daemon.kill('SIGKILL'));
   const nextLimit = async (): Promise<number> => {

@@ -1,6 +1,7 @@
+import { runProgram } from '@wherry/basics';
 import type { Logger } from './logger.ts';
-import { startSystemdNotifier } from './systemd-notifier.ts';
 
+const notifyTimeoutMs = 10_000;
 /** Limit for a daemon that loads its data or is being debugged, because both can block the event loop for long. */
 const longLimitMs = 30 * 60_000;
 
@@ -21,16 +22,21 @@ export function watchdogIntervalMs(env: NodeJS.ProcessEnv, pid: number): number 
   return Math.max(1, Math.floor(Number(timeoutUs) / 1_000 / 3));
 }
 
-/** Notifies systemd's watchdog while the event loop runs, so that systemd restarts a daemon that hangs. */
+/**
+ * Notifies systemd's watchdog while the event loop runs, so that systemd restarts a daemon that hangs. Node cannot send
+ * datagrams to Unix sockets, so the program systemd-notify sends them.
+ */
 export function startWatchdog(log: Logger, loadsData: boolean): Watchdog {
   const intervalMs = watchdogIntervalMs(process.env, process.pid);
   if (intervalMs === undefined) return { loaded: () => undefined };
-  const send = startSystemdNotifier(log);
   let isLoading = loadsData;
   const notify = (): void => {
     const isDebugged = process.getBuiltinModule('node:inspector').url() !== undefined;
     const limitMs = isLoading || isDebugged ? longLimitMs : 2 * intervalMs;
-    send(['WATCHDOG=1', `WATCHDOG_USEC=${limitMs * 1_000}`]);
+    const messages = ['WATCHDOG=1', `WATCHDOG_USEC=${limitMs * 1_000}`];
+    runProgram('systemd-notify', messages, { timeoutMs: notifyTimeoutMs }).catch((error: unknown) => {
+      log.warn({ err: error }, 'cannot notify the watchdog of systemd');
+    });
   };
   notify();
   // Two notifications may be lost or late.

@@ -51,7 +51,7 @@ export {
   type NamedUser,
 } from './kubeconfig/kubeconfig-file.ts';
 export { checkElectionTimes, LeaderElector, type LeaderElectorOptions } from './election/leader-elector.ts';
-export { slotOfDaemon, type Slot } from './election/long-lease.ts';
+export { slotOfDaemon, withMovedSlot, type Slot, type SlotMove } from './election/long-lease.ts';
 export { LineSplitter } from './rest/line-splitter.ts';
 export { keyOf, objectReference, splitKey } from './informer/object-key.ts';
 export { ObjectStore, type Delta, type Indexers } from './informer/object-store.ts';

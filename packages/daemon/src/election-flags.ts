@@ -17,7 +17,7 @@ export const electionFlags: {
   ),
   leaderElectRetryPeriod: timeFlag('Time between attempts to acquire or renew the leadership', '2s'),
   localApiserver: stringFlag(
-    'URL of the apiserver on this host, not of a load balancer; while it is the only one, a leader without a rival writes a Lease of 60s',
+    'URL of the apiserver on this host, which must differ on each host; while it is the only one, a leader without a rival writes a Lease of 60s',
   ),
 };
 

@@ -22,13 +22,14 @@ export interface LeaseTimes {
   readonly renewPeriodMs: number;
 }
 
-/** Upstream's leader also works for 12 of the 15 seconds, because its deadline starts after the retry period. */
-export const shortTimes: LeaseTimes = { durationMs: 15_000, renewDeadlineMs: 12_000, renewPeriodMs: 6_000 };
+/** A renewal has eight seconds, for a slow disk or a failover of the store. */
+export const shortTimes: LeaseTimes = { durationMs: 15_000, renewDeadlineMs: 13_000, renewPeriodMs: 5_000 };
 export const longTimes: LeaseTimes = { durationMs: 60_000, renewDeadlineMs: 55_000, renewPeriodMs: 45_000 };
 
 // Both values name the holder, because other programs keep the annotations when they take the Lease.
 const slotAnnotation = 'wherry.io/slot';
 const rivalAnnotation = 'wherry.io/rival-of';
+const hostSeparator = ' beside ';
 
 interface SlotFlags {
   readonly localApiserver: string | undefined;
@@ -37,13 +38,27 @@ interface SlotFlags {
 }
 
 /**
- * Returns the slot of a daemon: its port on the host that has created or restored the store. The kubeconfigs of control
- * planes that have joined list other apiservers too. The daemon must listen on the port during the whole election.
+ * Returns the slot of a daemon: its port, and the URL of the local apiserver, which identifies the host. The daemon must
+ * listen on the port during the whole election.
  */
 export function slotOfDaemon(client: RestClient, flags: SlotFlags): Slot | undefined {
   const areLocal = (servers: readonly string[]): boolean => servers.every((server) => server === flags.localApiserver);
   if (flags.securePort === 0 || !areLocal(client.config.servers)) return undefined;
-  return { name: `${flags.bindAddress}:${flags.securePort}`, isAlone: () => areLocal(client.servers) };
+  const name = `${flags.bindAddress}:${flags.securePort}${hostSeparator}${flags.localApiserver}`;
+  return { name, isAlone: () => areLocal(client.servers) };
+}
+
+/** The URLs of the local apiserver. Without `from`, the slots of all hosts move. */
+export interface SlotMove {
+  readonly from?: string;
+  readonly to: string;
+}
+
+/** Returns a long Lease with its slot at another address, or undefined if it needs no change. */
+export function withMovedSlot(lease: Lease, { from, to }: SlotMove): Lease | undefined {
+  const [holderAndPort, apiserver] = lease.metadata.annotations?.[slotAnnotation]?.split(hostSeparator) ?? [];
+  if (!isLong(lease) || apiserver === to || (from !== undefined && apiserver !== from)) return undefined;
+  return withAnnotation(lease, slotAnnotation, `${holderAndPort}${hostSeparator}${to}`);
 }
 
 /** Returns the Lease with the slot of its holder. A short Lease has none. */

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { RestClient } from '../rest/rest-client.ts';
 import { ElectionWorld, linkFaults, type Candidate } from '../testing/election-world.ts';
 import { isLong, slotOfDaemon, specForSlot, withSlot } from './long-lease.ts';
@@ -26,8 +26,8 @@ async function startLeader(options: Parameters<ElectionWorld['start']>[0]) {
 
 test.for([
   { name: 'alone in its slot', options: inSlot('a'), requests: 4, seconds: 60 },
-  { name: 'with other control planes', options: inSlot('a', false), requests: 30, seconds: 15 },
-  { name: 'without a slot', options: quiet, requests: 30, seconds: 15 },
+  { name: 'with other control planes', options: inSlot('a', false), requests: 36, seconds: 15 },
+  { name: 'without a slot', options: quiet, requests: 36, seconds: 15 },
   { name: 'with a given period', options: { ...inSlot('a'), retryPeriodMs: 2_000 }, requests: 90, seconds: 15 },
   { name: 'with a given duration', options: { ...inSlot('a'), leaseDurationMs: 11_000 }, requests: 90, seconds: 11 },
   { name: 'with default options', options: {}, requests: 90, seconds: 15 },
@@ -44,7 +44,7 @@ test('a rival makes the leader shorten its Lease, sends no more requests, and ta
   const rival = world.start(quiet);
   await pass(0.1);
   expect(world.lease?.spec).toMatchObject({ holderIdentity: leader.identity, leaseDurationSeconds: 15 });
-  await pass(6);
+  await pass(5);
   rival.requests = 0;
   await pass(120);
   expect(rival.requests).toBe(0);
@@ -91,14 +91,30 @@ test('a candidate that may not watch polls, and writes no long Lease', async () 
   expect(world.writes.filter(isLong)).toEqual([]);
 });
 
-test('a leader keeps working through an outage of five seconds that starts just before a renewal', async () => {
-  const { leader } = await startLeader(quiet);
-  await pass(5);
-  leader.fault = 'refused';
-  await pass(5);
-  leader.fault = 'none';
-  await pass(30);
-  expect(leader.terms).toBe(1);
+test.for([quiet, inSlot('a')])('a leader works through an outage of seven seconds at any time: %j', async (options) => {
+  for (let startSeconds = 0; startSeconds < 45; startSeconds++) {
+    vi.clearAllTimers();
+    const { leader } = await startLeader(options);
+    await pass(startSeconds);
+    leader.fault = 'refused';
+    await pass(7);
+    leader.fault = 'none';
+    await pass(15);
+    expect(leader.terms).toBe(1);
+  }
+});
+
+test('a control plane that returns after another has recovered the cluster is no second leader', async () => {
+  const [recovered, returned] = ['https://127.0.0.1:1', 'https://127.0.0.2:1'].map((localApiserver) => {
+    const client = new RestClient({ servers: [localApiserver] });
+    onTestFinished(() => client.close());
+    return slotOfDaemon(client, { localApiserver, bindAddress: '0.0.0.0', securePort: 10_259 });
+  });
+  const { world, leader } = await startLeader({ ...quiet, slot: recovered });
+  leader.fault = 'silent watch';
+  world.start({ ...quiet, slot: returned });
+  await pass(90);
+  expect(world.violations).toEqual([]);
 });
 
 test('a leader stops in time if it does not learn that it has shortened its Lease', async () => {

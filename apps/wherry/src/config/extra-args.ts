@@ -33,8 +33,13 @@ const managed: Readonly<Record<DaemonName, Readonly<Record<string, string>>>> = 
     'backup-retention': 'use the setting backup.retention',
     'backup-dir': 'use the setting backup.directory',
   },
-  'controller-manager': { kubeconfig: fixed, 'secure-port': port, 'cluster-cidr': 'use networking.podSubnet' },
-  scheduler: { kubeconfig: fixed, 'secure-port': port },
+  'controller-manager': {
+    kubeconfig: fixed,
+    'secure-port': port,
+    'local-apiserver': node,
+    'cluster-cidr': 'use networking.podSubnet',
+  },
+  scheduler: { kubeconfig: fixed, 'secure-port': port, 'local-apiserver': node },
   kubelet: {
     kubeconfig: fixed,
     'bootstrap-kubeconfig': fixed,

@@ -25,6 +25,7 @@ import { applyRegistries } from '../../runtimes/apply-registries.ts';
 import { enableLiveRestore } from '../../runtimes/docker-configuration.ts';
 import { allowAnnouncing, waitForApiAddress } from '../steps/announce-endpoint.ts';
 import { requireFreeApiAddress, checkClusterNetwork, checkHost } from '../steps/check-host.ts';
+import { inheritLeases } from '../steps/inherit-leases.ts';
 import { installNetworkPrograms } from '../steps/install-missing.ts';
 import { allowJoiningWireguard } from '../steps/join-wireguard.ts';
 import {
@@ -114,8 +115,10 @@ export async function startFirstControlPlane(paths: ClusterPaths, host: Host, st
   const apiservers = [joinHostPort(host.nodeIp, apiPort)];
   await prepareControlPlane(context, apiservers);
   await startApiservers(context);
-  await startControllers(context);
   await using admin = hostAdminClient(paths);
+  // The leaders in a restored store have never written to it.
+  if (configuration === undefined) await inheritLeases(admin, { to: hostControlPlane(host).url }, progress);
+  await startControllers(context);
   const caPem = readCaCertificate(paths);
   await progress.step('bootstrap token and permissions', async () => {
     const clusterInfoServers = apiserverUrls(host.cluster, apiservers);

@@ -14,6 +14,7 @@ import { apiserverDataFolder } from '../../host/store-folders.ts';
 import { checkStore } from '../../store/check-store.ts';
 import { EtcdClient, listEtcdMembers } from '../../store/etcd-client.ts';
 import { leavingMember, removeApiserverRecord } from '../../store/leave-store.ts';
+import { inheritLeases } from '../steps/inherit-leases.ts';
 import { joinEndpoint, updateClusterInfo } from '../steps/start-control-plane.ts';
 import { checkPendingRestarts, startDaemons } from '../steps/start-daemons.ts';
 import { waitForNode } from '../steps/start-node.ts';
@@ -80,6 +81,7 @@ async function applyMove(paths: ClusterPaths, host: Host): Promise<string> {
       await removeApiserverRecord({ pki: paths.pki, endpoints: [plane.clientUrl] }, leavingMember(old));
       return (await updateClusterInfo(client, paths, host, { without: old.nodeIp, with: host.nodeIp })).join(', ');
     });
+  if (isControlPlane) await inheritLeases(client, { from: oldPlane.url, to: plane.url }, progress);
   const startMs = Date.now();
   await startDaemons(context, ['controller-manager', 'scheduler', 'kubelet', 'kube-proxy']);
   await waitForNode(context, client, startMs);

@@ -9,6 +9,7 @@ import { auditLog } from './apiserver/audit-log.ts';
 import { customResources } from './apiserver/custom-resources.ts';
 import { objectMemory } from './apiserver/object-memory.ts';
 import { overload } from './apiserver/overload.ts';
+import { podCreates } from './apiserver/pod-creates.ts';
 import { readPath } from './apiserver/read-path.ts';
 import { readiness } from './apiserver/readiness.ts';
 import { serverSideApply } from './apiserver/server-side-apply.ts';
@@ -52,6 +53,7 @@ import { failover } from './store/failover.ts';
 const parts: Record<string, Part> = {
   readiness,
   'apiserver-load': apiserverLoad,
+  'pod-creates': podCreates,
   'access-control': accessControl,
   'audit-log': auditLog,
   trace,

@@ -1,7 +1,21 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { daemonEnvironment } from '../../apps/wherry/src/host/processes/processes.ts';
+
+const thisCheckout = join(import.meta.dirname, '../..');
+
+/** Returns one of Wherry's daemons, from the sources in `checkout`. It has the environment of this version's hosts. */
+export function wherryDaemon(
+  logFile: string,
+  [app, ...flags]: readonly [string, ...string[]],
+  checkout = thisCheckout,
+  env: NodeJS.ProcessEnv = {},
+): Daemon {
+  const commandIn = (root: string): string[] => [process.execPath, join(root, `apps/${app}/src/main.ts`), ...flags];
+  return new Daemon(logFile, commandIn(checkout), { ...daemonEnvironment(commandIn(thisCheckout)), ...env });
+}
 
 /** A program that tests can kill and start again. It ends with the process of the tests. */
 export class Daemon {

@@ -5,6 +5,7 @@ import { tracing } from '@wherry/basics';
 import { systemClock, type Clock, type EventRecorder, type Timer } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import { BindError, bindPod, prepareBinding } from './binding/binding-cycle.ts';
+import { FailureReports } from './binding/failure-reports.ts';
 import { staysUnconfirmed, type UnconfirmedBinding } from './binding/unconfirmed-binding.ts';
 import { ExternalCheckResults } from './external-check-results.ts';
 import { ClusterState } from './state/cluster-state.ts';
@@ -64,6 +65,7 @@ export class Scheduler {
   readonly #writes = new Set<Promise<void>>();
   readonly #slots = new Map<Profile, PodSlots<PodAttempt>>();
   readonly #unconfirmed = new Map<string, UnconfirmedBinding>();
+  readonly #reports = new FailureReports();
   /** Number of pods in #writes that wait for plugins or extenders. They do not count towards maxWrites. */
   #preparing = 0;
   #signal = AbortSignal.abort();
@@ -83,7 +85,10 @@ export class Scheduler {
       profiles: options.profiles,
       clock: this.#clock,
       onQueueChanged: () => this.#kick(),
-      onPodSettled: (key, boundTo) => this.#endUnconfirmed(key, boundTo),
+      onPodSettled: (key, boundTo) => {
+        this.#reports.delete(key);
+        this.#endUnconfirmed(key, boundTo);
+      },
     });
   }
 
@@ -132,6 +137,8 @@ export class Scheduler {
     setImmediate(() => {
       this.#scheduled = false;
       this.#work();
+      if (this.#signal.aborted) return;
+      for (const report of this.#reports.start()) this.#write(report);
     });
   }
 
@@ -234,7 +241,7 @@ export class Scheduler {
 
   #reject(attempt: PodAttempt, { diagnosis, postFilter }: NoNodeFound): void {
     const { pod, profile, startMs } = attempt;
-    const { recorder, metrics, log } = this.#options;
+    const { metrics, log } = this.#options;
     const { info } = pod;
     const preemption = postFilter !== undefined && 'best' in postFilter ? postFilter.best : undefined;
     const failure = postFilter !== undefined && 'message' in postFilter ? postFilter : undefined;
@@ -244,12 +251,15 @@ export class Scheduler {
     metrics.attempted('unschedulable', (nowMs - startMs) / 1000, profile.schedulerName);
     if (postFilter !== undefined) metrics.searchedVictims(preemption?.victims.length ?? 0);
     log.debug({ pod: info.key, reason: message }, 'no node for pod');
+    const hasNomination = preemption !== undefined || this.state.nominations.nodeOf(info.key) !== undefined;
     // This precedes `fail`, because the end of the pod's own nomination must not retry the pod.
     if (preemption !== undefined || failure?.nominated === false) this.changes.nominate(info, preemption?.node);
     this.queue.fail(pod, diagnosis.plugins, nowMs);
-    recorder.event(info.pod, 'Warning', 'FailedScheduling', message);
     const nominatedNodeName = preemption?.node ?? (failure?.nominated === false ? null : undefined);
-    this.#mark(attempt, { reason: 'Unschedulable', message, nominatedNodeName });
+    const report = (): Promise<void> => this.#report(attempt, { reason: 'Unschedulable', message, nominatedNodeName });
+    // A nomination must not wait or be replaced, because the next leader reads it from the status.
+    if (hasNomination) this.#write(this.#reports.supersede(info.key).then(report));
+    else this.#reports.set(info.key, report);
     if (preemption !== undefined) this.#write(this.#makeRoom(info, preemption.node, preemption.victims));
   }
 
@@ -259,7 +269,8 @@ export class Scheduler {
       if (lesser.priority >= info.priority || this.state.isPlaced(lesser.key)) continue;
       this.state.nominations.delete(lesser.key);
       this.queue.retry(lesser.key, this.#clock.monotonicMs());
-      this.#report(lesser.pod, this.#options.write.withdrawNomination(lesser.pod, this.#signal));
+      const withdraw = (): Promise<void> => this.#options.write.withdrawNomination(lesser.pod, this.#signal);
+      this.#write(this.#statusWritten(lesser.pod, this.#reports.supersede(lesser.key).then(withdraw)));
     }
     const allLeave = await evictVictims(this.#options, info, nodeName, victims, this.#signal);
     if (!allLeave) this.queue.retry(info.key, this.#clock.monotonicMs());
@@ -269,9 +280,11 @@ export class Scheduler {
   async #bind(attempt: PodAttempt, info: PodInfo, nodeName: string, sinceMs?: number): Promise<void> {
     const { metrics, log } = this.#options;
     const { pod, profile, startMs } = attempt;
+    const reported = this.#reports.supersede(info.key);
     try {
       const assignment = { info, nodeName, signal: this.#signal, stopwatch: metrics.stopwatch(profile.schedulerName) };
       if (sinceMs === undefined) await prepareBinding(profile, assignment, (work) => this.#wait(work));
+      await reported;
       await bindPod(profile, assignment);
     } catch (error) {
       const failedMs = this.#clock.monotonicMs();
@@ -345,15 +358,19 @@ export class Scheduler {
     log.warn({ err: error, pod: info.key }, 'pod not scheduled');
     this.queue.fail(pod, 'error', nowMs);
     const message = error instanceof Error ? error.message : String(error);
-    recorder.event(info.pod, 'Warning', 'FailedScheduling', message);
+    const report = (): Promise<void> => this.#report(attempt, { reason: 'SchedulerError', message });
     // A pod that may be bound must not get the condition that it is not scheduled.
-    if (!this.#unconfirmed.has(info.key)) this.#mark(attempt, { reason: 'SchedulerError', message });
+    const mayBeBound = this.#unconfirmed.has(info.key) || this.queue.get(info.key) !== pod;
+    if (mayBeBound) recorder.event(info.pod, 'Warning', 'FailedScheduling', message);
+    else this.#write(this.#reports.supersede(info.key).then(report));
   }
 
-  #mark(attempt: PodAttempt, why: UnscheduledReason): void {
+  /** Writes the Event and the condition of a failed attempt. The returned promise never rejects. */
+  #report(attempt: PodAttempt, why: UnscheduledReason): Promise<void> {
     const { pod } = attempt.pod.info;
+    this.#options.recorder.event(pod, 'Warning', 'FailedScheduling', why.message);
     const write = (): Promise<void> => this.#options.write.markUnscheduled(pod, why, this.#signal);
-    this.#report(pod, this.#inSpan(attempt, undefined, write));
+    return this.#statusWritten(pod, this.#inSpan(attempt, undefined, write));
   }
 
   /** Writes the result of an attempt, in a span that begins with the attempt and belongs to the trace of the pod. */
@@ -366,12 +383,11 @@ export class Scheduler {
   }
 
   /** Waits for a write to the status of a pod. After a failure, the next attempt writes the status again. */
-  #report({ metadata }: Pod, writing: Promise<void>): void {
-    const settled = writing.catch((error: unknown) => {
+  #statusWritten({ metadata }: Pod, writing: Promise<void>): Promise<void> {
+    return writing.catch((error: unknown) => {
       if (this.#signal.aborted || isNotFound(error)) return;
       this.#options.log.warn({ err: error, pod: metadata.name }, 'pod status not written');
     });
-    this.#write(settled);
   }
 
   #write(write: Promise<void>): void {

@@ -2,13 +2,11 @@ import { type ChildProcess } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import tls from 'node:tls';
-import { fileURLToPath } from 'node:url';
 import { poll } from '@wherry/basics';
 import { ensureClusterPki, ensureLeafCertificate } from '@wherry/pki';
-import { Daemon } from '../daemon.ts';
+import { type Daemon, wherryDaemon } from '../daemon.ts';
 import { freePort } from '../free-port.ts';
 
-const main = fileURLToPath(new URL('../../../apps/apiserver/src/main.ts', import.meta.url));
 const startTimeoutMs = 300_000;
 
 /** The certificates with which a client connects to the apiserver under test as an administrator. */
@@ -65,10 +63,10 @@ export class ApiserverProcess implements AsyncDisposable {
   }
 
   /** Starts the apiserver. Returns the time from exec to the first 200 response of /readyz, in ms. */
-  async start(environment: NodeJS.ProcessEnv = {}, flags: string[] = []): Promise<number> {
-    const args = [main, `--data-dir=${join(this.folder, 'data')}`, ...this.sharedFlags(this.identity.port), ...flags];
+  async start(environment: NodeJS.ProcessEnv = {}, flags: string[] = [], checkout?: string): Promise<number> {
+    const args = [`--data-dir=${join(this.folder, 'data')}`, ...this.sharedFlags(this.identity.port), ...flags];
     const started = performance.now();
-    this.#daemon = new Daemon(join(this.folder, 'apiserver.log'), [process.execPath, ...args], environment);
+    this.#daemon = wherryDaemon(join(this.folder, 'apiserver.log'), ['apiserver', ...args], checkout, environment);
     await startServer(this.#daemon, this.identity);
     return performance.now() - started;
   }

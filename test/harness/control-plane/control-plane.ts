@@ -5,7 +5,7 @@ import { issue, type KeyPair, readKeyPair } from '@wherry/pki';
 import { ApiserverProcess } from './apiserver-process.ts';
 import { UpstreamProcess } from './upstream-process.ts';
 import { condaProgram } from '../programs.ts';
-import { Daemon } from '../daemon.ts';
+import { Daemon, wherryDaemon } from '../daemon.ts';
 import { writeKubeconfig } from './write-kubeconfig.ts';
 
 export interface Apiserver {
@@ -32,6 +32,8 @@ export interface ControlPlane {
 
 export interface ControlPlaneOptions {
   readonly isUpstream?: boolean;
+  /** The folder with the sources of another version of Wherry. */
+  readonly checkout?: string;
   readonly folder?: string;
   /** The address at which the nodes reach the apiserver. */
   readonly address?: string;
@@ -73,12 +75,14 @@ export async function startControlPlane(
     return writeKubeconfig(path, { servers, tlsServerName: 'localhost', ca: ca.cert, ...pair });
   };
   const start = async (name: 'controller-manager' | 'scheduler', flags: readonly string[]): Promise<Daemon> => {
-    const command = daemonCommand(name, isUpstream);
     const common = [`--kubeconfig=${await kubeconfigFor(`system:kube-${name}`)}`, '--leader-elect=false'];
     const serving = [`--secure-port=${options.securePorts?.[name] ?? 0}`];
     if (options.securePorts) serving.push('--bind-address=127.0.0.1', `--client-ca-file=${caFile}`);
-    const all = [...command, ...common, ...serving, ...flags];
-    const daemon = new Daemon(join(folder, `${name}.log`), all);
+    const all = [...common, ...serving, ...flags];
+    const log = join(folder, `${name}.log`);
+    const daemon = isUpstream
+      ? new Daemon(log, [...daemonCommand(name, true), ...all])
+      : wherryDaemon(log, [name, ...all], options.checkout);
     parts.defer(() => daemon.kill());
     return daemon.start();
   };
@@ -103,13 +107,13 @@ function upstreamFolder(): string {
 /** Resolves when the apiserver is ready. */
 async function startApiserver(
   files: ApiserverProcess,
-  { isUpstream, address = '127.0.0.1', apiserverFlags = [] }: ControlPlaneOptions,
+  { isUpstream, checkout, address = '127.0.0.1', apiserverFlags = [] }: ControlPlaneOptions,
   parts: AsyncDisposableStack,
 ): Promise<Apiserver> {
   const bindAddress = address === '127.0.0.1' ? address : '0.0.0.0';
   const flags = [`--bind-address=${bindAddress}`, '--enable-admission-plugins=NodeRestriction'];
   if (!isUpstream) {
-    const start = () => files.start({}, [...flags, ...apiserverFlags]);
+    const start = () => files.start({}, [...flags, ...apiserverFlags], checkout);
     await start();
     const restart = (signal?: NodeJS.Signals) => files.stop(signal).then(start);
     return { port: files.identity.port, pids: () => [files.pid!], restart };

@@ -12,6 +12,8 @@ let outcomes: (Error | 'bound')[];
 let calls: string[];
 /** Evictions wait for it. */
 let evicted: Promise<void>;
+/** Writes of conditions wait for it. */
+let marked: Promise<void>;
 let scheduler: Scheduler;
 let stop: AbortController;
 let running: Promise<void>;
@@ -20,6 +22,7 @@ beforeEach(() => {
   outcomes = [];
   calls = [];
   evicted = Promise.resolve();
+  marked = Promise.resolve();
   const log = createLogger('test');
   log.level = 'silent';
   const bind = async (pod: Pod, nodeName: string, signal: AbortSignal): Promise<void> => {
@@ -35,6 +38,7 @@ beforeEach(() => {
       bind,
       async markUnscheduled(pod, { reason, nominatedNodeName }) {
         calls.push([`mark ${pod.metadata.name} ${reason}`, nominatedNodeName ?? []].flat().join(' '));
+        await marked;
       },
       async withdrawNomination(pod) {
         calls.push(`withdraw ${pod.metadata.name}`);
@@ -230,3 +234,52 @@ test('keeps the room of a binding with an unknown outcome until the watch report
   expect(scheduler.state.node('n')?.pods.size).toBe(1);
   expect(calls.filter((call) => /^(mark|Scheduled)/.test(call))).toEqual(['Scheduled a']);
 });
+
+test('reports two unschedulable pods at a time, and binds and nominates other pods meanwhile', async () => {
+  const endWrites = await rejectWithSlowWrites(200);
+  scheduler.changes.setPod(undefined, podFixture({ name: 'low', cpu: '1' }));
+  await eventually(() => calls.includes('bind low n'));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
+  await eventually(() => calls.includes('mark vip Unschedulable n'));
+  expect([countOf('mark big'), countOf('FailedScheduling big')]).toEqual([2, 2]);
+  endWrites();
+  await eventually(() => countOf('mark big') === 200 && countOf('FailedScheduling big') === 200);
+});
+
+test('binds a pod after its running report, and drops its waiting one', async () => {
+  const endWrites = await rejectWithSlowWrites(3);
+  outcomes = ['bound', 'bound', 'bound'];
+  scheduler.changes.setNode(undefined, nodeFixture({ name: 'm', cpu: 6 }));
+  await eventually(() => scheduler.state.node('m')?.pods.size === 3 && countOf('Scheduled') > 0);
+  expect(countOf('bind')).toBe(1);
+  endWrites();
+  await eventually(() => scheduler.isIdle);
+  expect([countOf('bind'), countOf('mark')]).toEqual([3, 2]);
+});
+
+test('writes no report after a stop, and those of the remaining pods when it runs again', async () => {
+  const endWrites = await rejectWithSlowWrites(4);
+  stop.abort();
+  endWrites();
+  await running;
+  expect(countOf('mark')).toBe(2);
+  const waiting = ['big-0', 'big-1', 'big-2'].find((name) => countOf(`mark ${name}`) === 0)!;
+  scheduler.changes.removePod(podFixture({ name: waiting }));
+  stop = new AbortController();
+  running = scheduler.run(stop.signal);
+  await eventually(() => scheduler.isIdle);
+  expect(countOf('mark')).toBe(3);
+});
+
+/** Adds pods that are too big for the node. The writes of their conditions last until the returned function is called. */
+async function rejectWithSlowWrites(count: number): Promise<() => void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  marked = promise;
+  for (let n = 0; n < count; n++) scheduler.changes.setPod(undefined, podFixture({ name: `big-${n}`, cpu: '2' }));
+  await eventually(() => countOf('unschedulable') === count);
+  return resolve;
+}
+
+function countOf(prefix: string): number {
+  return calls.filter((call) => call.startsWith(prefix)).length;
+}

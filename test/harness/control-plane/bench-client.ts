@@ -1,6 +1,5 @@
 import https from 'node:https';
 import { text } from 'node:stream/consumers';
-import { createSecureContext } from 'node:tls';
 import type { Identity } from './apiserver-process.ts';
 
 /** A minimal client with keep-alive connections over TLS and HTTP/1.1. */
@@ -13,9 +12,8 @@ export class BenchClient implements Disposable {
   constructor(identity: Identity, maxSockets = 16, token?: string) {
     this.#identity = identity;
     this.#headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-    // With certificates as options, the agent parses them for each connection, and hashes them for each request.
-    const secureContext = createSecureContext(token === undefined ? identity : { ca: identity.ca });
-    this.#agent = new https.Agent({ keepAlive: true, maxSockets, secureContext, servername: 'localhost' });
+    const credentials = token === undefined ? identity : { ca: identity.ca };
+    this.#agent = new https.Agent({ keepAlive: true, maxSockets, ...credentials, servername: 'localhost' });
   }
 
   /** Returns the size of the response in bytes. Rejects unless the status is 2xx. */

@@ -34,6 +34,8 @@ export interface Plan {
   watches: number;
   watchQueueEvents: number;
   cacheBytes: number;
+  flushAfterMs: number;
+  heartbeatTicks: number;
 }
 
 export interface Run {
@@ -170,5 +172,7 @@ function swarm(random: Random): Plan {
     watches: random.below(6),
     watchQueueEvents: random.pick([10, 10_000]),
     cacheBytes: random.pick([0, 200, 1 << 20]),
+    flushAfterMs: random.pick([100, 100, 60_000]),
+    heartbeatTicks: random.pick([1, 3]),
   };
 }

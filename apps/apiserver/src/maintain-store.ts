@@ -1,7 +1,7 @@
 import { Gauge } from '@wherry/daemon/metrics';
 import type { ApiserverOptions } from './options.ts';
 import type { Registry } from './registry/registry.ts';
-import { runPeriodically } from './storage/background-tasks.ts';
+import { runAfterWrites, runPeriodically } from './storage/background-tasks.ts';
 import type { Capacity } from './storage/capacity/capacity.ts';
 import { compactTo, createCompactor } from './storage/compaction.ts';
 import type { HistoryEraser } from './storage/history-eraser.ts';
@@ -11,35 +11,41 @@ import type { HistoryEraser } from './storage/history-eraser.ts';
  * the last save.
  */
 const recordTimesMs = 5_000;
-/** Interval at which the store is measured, and at which this member looks for a request to erase its history. */
-const checkMs = 1_000;
 
 /** Starts the periodic tasks that record, limit and erase the history of the store, and that measure its size. */
 export function maintainStore(
   options: ApiserverOptions,
-  { revisionTimestamps, capacity }: Registry,
+  { revisionTimestamps, capacity, hub }: Registry,
   eraser: HistoryEraser,
   stopping: AbortSignal,
 ): void {
   const { storage, log, compactionIntervalMs, compactionRetentionMs, compactionRetentionBytes } = options;
-  runPeriodically(recordTimesMs, 'write-times', log, stopping, () => revisionTimestamps.record());
+  runPeriodically(recordTimesMs, 'write-times', log, stopping, () => revisionTimestamps.recordIfDue());
   if (compactionIntervalMs > 0) {
     const oldestNeeded = () => revisionTimestamps.oldestNeeded(compactionRetentionMs, compactionRetentionBytes);
     runPeriodically(compactionIntervalMs, 'compaction', log, stopping, createCompactor(storage, oldestNeeded));
   }
   if (capacity === undefined) return;
   addCapacityMetrics(options, capacity);
-  runPeriodically(checkMs, 'erase-history', log, stopping, () => eraser.eraseIfRequested());
-  runPeriodically(checkMs, 'capacity', log, stopping, () => capacity.update());
+  runAfterWrites(hub, 'erase-history', log, stopping, () => eraser.eraseIfRequested());
   let compacted = 0;
   // This also runs if compaction is disabled, because nothing else limits the history of essential writes.
-  runPeriodically(checkMs, 'early-compaction', log, stopping, async () => {
+  const compactSoon = runAfterWrites(hub, 'early-compaction', log, stopping, async () => {
     const limits = capacity.historyLimits;
-    const revision = limits === undefined ? 0 : await revisionTimestamps.oldestNeeded(limits.durationMs, limits.bytes);
+    if (limits === undefined) return;
+    const revision = await revisionTimestamps.oldestNeeded(limits.durationMs, limits.bytes);
     if (revision <= compacted) return;
     await compactTo(storage, revision);
     compacted = revision;
   });
+  const measureSoon = runAfterWrites(hub, 'capacity', log, stopping, async () => {
+    await capacity.update();
+    if (capacity.historyLimits === undefined) return;
+    // A store near its limits must gain room, also while it refuses all writes.
+    compactSoon();
+    measureSoon();
+  });
+  capacity.onAdmit = measureSoon;
 }
 
 function addCapacityMetrics({ metrics }: ApiserverOptions, capacity: Capacity): void {

@@ -18,7 +18,7 @@ import { listen, type Listener } from './pipeline/listen.ts';
 import { ApiserverMetrics } from './pipeline/metrics.ts';
 import { parseServiceRanges } from './registry/services/ip-range.ts';
 import { createRequestHandlers, createRequestLimits, gaugeSources } from './request-handlers.ts';
-import { retryWhileUnavailable, runAtStart, runPeriodically } from './storage/background-tasks.ts';
+import { retryWhileUnavailable, runAfterWrites, runAtStart, runPeriodically } from './storage/background-tasks.ts';
 import { HistoryEraser } from './storage/history-eraser.ts';
 import type { Connection } from './trace/format.ts';
 import type { ApiserverTracing } from './tracing/apiserver-tracing.ts';
@@ -38,11 +38,6 @@ export interface Apiserver {
 
 /** Interval at which the apiserver restores its system objects. */
 const reconcileMs = 10_000;
-/**
- * Interval at which the types in new admission policies are checked. It is short, because the authors of policies wait
- * for the warnings, which appear in the status.
- */
-const policyMs = 1_000;
 /** How long the last save of the write times may delay the shutdown, if the store does not respond. */
 const lastRecordMs = 1_000;
 
@@ -87,7 +82,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
     await systemObjects.reconcile();
     await aggregator.reconcile();
   });
-  runPeriodically(policyMs, 'admission-policies', log, stopping, () =>
+  runAfterWrites(registry.hub, 'admission-policies', log, stopping, () =>
     updatePolicyTypeChecks(registry, registry.now()),
   );
   maintainStore(options, registry, eraser, stopping);

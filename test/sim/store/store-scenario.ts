@@ -77,8 +77,14 @@ function startStore(run: Run): StoreRun {
       random: parts.random,
       tickMs: plan.tickMs,
       electionTicks: plan.electionTicks,
+      heartbeatTicks: Math.min(plan.heartbeatTicks, Math.floor(plan.electionTicks / 3)),
       compaction: plan.compaction,
-      limits: { watchQueueEvents: plan.watchQueueEvents, cacheBytes: plan.cacheBytes, proposalTimeoutMs: 3000 },
+      limits: {
+        watchQueueEvents: plan.watchQueueEvents,
+        cacheBytes: plan.cacheBytes,
+        flushAfterMs: plan.flushAfterMs,
+        proposalTimeoutMs: 3000,
+      },
       log: silent,
       onFailure,
     });

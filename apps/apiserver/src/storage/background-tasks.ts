@@ -26,6 +26,51 @@ export function runPeriodically(
   signal.addEventListener('abort', () => clearInterval(timer), { once: true });
 }
 
+const soonMs = 1_000;
+const atRestMs = 15_000;
+
+/**
+ * Runs a task within a second after each write to the store, and again if it fails. Otherwise the task
+ * runs only rarely, for changes that make no revision, such as a compaction. It never runs twice at the same time.
+ * @returns a function that requests a run, as a write does
+ */
+export function runAfterWrites(
+  writes: { observe(observer: { filled(): void; wrote(): void }): void },
+  name: string,
+  log: Logger,
+  signal: AbortSignal,
+  task: () => Promise<void>,
+): () => void {
+  let busy = false;
+  let timer: NodeJS.Timeout | undefined;
+  let isDueSoon = false;
+  const schedule = (delayMs: number): void => {
+    clearTimeout(timer);
+    if (!signal.aborted) timer = setTimeout(() => void run(), delayMs).unref();
+  };
+  const runSoon = (): void => {
+    if (!isDueSoon) schedule(soonMs);
+    isDueSoon = true;
+  };
+  const run = async (): Promise<void> => {
+    isDueSoon = false;
+    if (busy) return runSoon();
+    schedule(atRestMs);
+    busy = true;
+    try {
+      await task();
+    } catch (error) {
+      if (!signal.aborted) log.warn({ err: error, task: name }, 'task failed');
+      runSoon();
+    }
+    busy = false;
+  };
+  writes.observe({ filled: runSoon, wrote: runSoon });
+  signal.addEventListener('abort', () => clearTimeout(timer), { once: true });
+  runSoon();
+  return runSoon;
+}
+
 const passing = new Set<StorageErrorCode>(['unavailable', 'unknown', 'no-leader', 'timeout']);
 const retryMs = 200;
 

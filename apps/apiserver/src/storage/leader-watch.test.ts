@@ -1,11 +1,15 @@
 import { createLogger, Health } from '@wherry/daemon';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { addStoreChecks, LeaderWatch, waitForLeader } from './leader-watch.ts';
 
 function fakeMember() {
   return {
     leader: 1,
     term: 1,
+    notify: (): void => undefined,
+    onLeaderChange(listener: () => void) {
+      this.notify = listener;
+    },
     status() {
       return { leader: this.leader, term: this.term };
     },
@@ -18,20 +22,24 @@ const log = createLogger('test');
 log.level = 'silent';
 
 test('a missing leader is reported after five seconds, and a new leader immediately', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
   const member = fakeMember();
   using watch = new LeaderWatch(member);
   const told: boolean[] = [];
   watch.onReachable((reachable) => told.push(reachable));
   member.leader = 0;
-  watch.look(10_000);
-  watch.look(14_999);
+  member.notify();
+  vi.advanceTimersByTime(4_999);
+  member.term++;
+  member.notify();
   expect(told).toEqual([]);
-  watch.look(15_000);
-  watch.look(20_000);
+  vi.advanceTimersByTime(1);
   expect(told).toEqual([false]);
   member.leader = 2;
-  watch.look(21_000);
+  member.notify();
   expect(told).toEqual([false, true]);
+  expect(vi.getTimerCount()).toBe(0);
 });
 
 test('leader changes are counted, including the same leader in a later term', () => {
@@ -46,7 +54,7 @@ test('leader changes are counted, including the same leader in a later term', ()
     [2, 4],
   ] as const) {
     Object.assign(member, { leader, term });
-    watch.look(1);
+    member.notify();
   }
   expect(watch.changes).toBe(2);
 });

@@ -6,12 +6,12 @@ import type { StoreStatus } from '@wherry/store';
 export interface WatchedMember {
   status(): Pick<StoreStatus, 'leader' | 'term'>;
   linearize(): Promise<void>;
+  onLeaderChange(listener: () => void): void;
 }
 
 const retryMs = 200;
 const logEveryMs = 5_000;
 const readinessMs = 2_000;
-const lookEveryMs = 250;
 /**
  * Time without a leader after which the store is reported as unreachable. Several elections fit into this time. If all
  * of them fail, this member is disconnected, or a majority of the members is down.
@@ -41,19 +41,17 @@ export async function waitForLeader(member: WatchedMember, log: Logger, signal: 
 /** Observes whether the store has a leader. */
 export class LeaderWatch implements Disposable {
   readonly #member: WatchedMember;
-  readonly #timer: NodeJS.Timeout;
   readonly #listeners: ((reachable: boolean) => void)[] = [];
   #reachable = true;
-  #leaderlessSinceMs: number | undefined;
+  #leaderlessTimer: NodeJS.Timeout | undefined;
   #known = { leader: 0, term: 0 };
   /** Number of leader changes since the first leader. */
   changes = 0;
 
   constructor(member: WatchedMember) {
     this.#member = member;
-    this.look(performance.now());
-    this.#timer = setInterval(() => this.look(performance.now()), lookEveryMs);
-    this.#timer.unref();
+    this.#look();
+    member.onLeaderChange(() => this.#look());
   }
 
   /**
@@ -64,19 +62,19 @@ export class LeaderWatch implements Disposable {
     this.#listeners.push(listener);
   }
 
-  look(nowMs: number): void {
+  #look(): void {
     const { leader, term } = this.#member.status();
-    if (leader !== 0) {
-      if (leader !== this.#known.leader || term !== this.#known.term) {
-        if (this.#known.leader !== 0) this.changes++;
-        this.#known = { leader, term };
-      }
-      this.#leaderlessSinceMs = undefined;
-      this.#report(true);
+    if (leader === 0) {
+      this.#leaderlessTimer ??= setTimeout(() => this.#report(false), leaderlessMs).unref();
       return;
     }
-    this.#leaderlessSinceMs ??= nowMs;
-    if (nowMs - this.#leaderlessSinceMs >= leaderlessMs) this.#report(false);
+    if (leader !== this.#known.leader || term !== this.#known.term) {
+      if (this.#known.leader !== 0) this.changes++;
+      this.#known = { leader, term };
+    }
+    clearTimeout(this.#leaderlessTimer);
+    this.#leaderlessTimer = undefined;
+    this.#report(true);
   }
 
   #report(reachable: boolean): void {
@@ -86,7 +84,8 @@ export class LeaderWatch implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    clearInterval(this.#timer);
+    clearTimeout(this.#leaderlessTimer);
+    this.#listeners.length = 0;
   }
 }
 

@@ -15,6 +15,7 @@ import type { Answer, RequestContext, Response } from '../request/context.ts';
 import { errorToStatus } from '../request/error-status.ts';
 import type { WatchFaults } from '../request/faults.ts';
 import { booleanParameter, integerParameter } from '../request/query-values.ts';
+import { scheduleBookmarks } from './bookmarks.ts';
 import { checkWatchOptions } from './check-options.ts';
 import { oldestReadable, unreadablePastError } from './past.ts';
 import { requestedRevision, waitForRevision } from './resource-version.ts';
@@ -24,7 +25,6 @@ import { injectWatchFaults } from './watch-faults.ts';
 
 /** Maximum number of unsent bytes of a watch. A client that reads more slowly is disconnected and has to list again. */
 const maxBufferedBytes = 8 * 1024 * 1024;
-const bookmarkMs = 60_000;
 /** Time between the last bookmark and the timeout. As in upstream, clients can continue from this bookmark. */
 const lastBookmarkMs = 2_000;
 const stepEntries = 16;
@@ -169,6 +169,7 @@ class WatchRun {
     const { hub } = this.#registry;
     const { promise, resolve } = Promise.withResolvers<void>();
     const timers: NodeJS.Timeout[] = [];
+    let stopBookmarks: (() => void) | undefined;
     let over = false;
     const end = () => {
       if (over) return;
@@ -176,6 +177,7 @@ class WatchRun {
       faults?.closed();
       cache.removeWatcher(watcher);
       for (const timer of timers) clearTimeout(timer);
+      stopBookmarks?.();
       if (response.writableLength > maxBufferedBytes) abortResponse(response);
       else if (!isResponseClosed(response)) response.end();
       resolve();
@@ -204,7 +206,7 @@ class WatchRun {
         watcher.flush();
         if (!write(this.#view.bookmark(watcher.complete(hub.revision)))) end();
       };
-      timers.push(setInterval(bookmark, bookmarkMs));
+      stopBookmarks = scheduleBookmarks(this.#context.incoming.socket, bookmark);
       const last = this.#options.timeoutMs - lastBookmarkMs;
       if (last > 0) timers.push(setTimeout(bookmark, last));
     }

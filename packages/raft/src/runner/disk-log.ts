@@ -162,6 +162,11 @@ export class DiskLog implements LogReader {
     if (runs > 0) this.#terms.splice(0, runs);
   }
 
+  /** Frees the memory of all entries up to and including `index`. They can still be read from the disk. */
+  evictTo(index: number): void {
+    this.#recentEntries.removeTo(index);
+  }
+
   /** Returns the first index to keep so that at most `maxEntries` and `maxBytes` remain. */
   firstIndexToKeep(maxEntries: number, maxBytes: number): number {
     let bytes = 0;

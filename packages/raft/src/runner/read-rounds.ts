@@ -38,6 +38,10 @@ export class ReadRounds {
     this.#maxCalls = maxCalls;
   }
 
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0 && this.#round === undefined && this.#confirmed.length === 0;
+  }
+
   add(nowMs: number): Promise<number> {
     if (this.#waiting.length >= this.#maxCalls) {
       return Promise.reject(new RaftError('timeout', 'too many reads are waiting'));

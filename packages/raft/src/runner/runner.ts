@@ -72,6 +72,7 @@ export class RaftRunner {
   #applied: number;
   #persisting: Promise<void> | undefined;
   #persistingSinceMs = 0;
+  #started = false;
   #installing = false;
   /** Set while the state machine delays the next call of apply(). */
   #applying: Promise<void> | undefined;
@@ -209,20 +210,29 @@ export class RaftRunner {
     });
     const { voters } = this.#configuration;
     if (voters.length === 1 && voters[0] === id) this.#runUnlessStopped(() => this.#raft.campaign(this.#now()));
-    this.#startTimer();
+    this.#started = true;
     this.#workNextTurn();
   }
 
   /**
-   * Starts the timer for the next tick. Missed ticks are not made up for: after a pause of the process, the member must
-   * first receive the waiting messages before it considers other members unreachable.
+   * Starts the timer for the next tick, if one is needed. Missed ticks are not made up for: after a pause of the process,
+   * the member must first receive the waiting messages before it considers other members unreachable.
    */
   #startTimer(): void {
+    if (this.#timer !== undefined || this.#stopped !== undefined || !this.#needsTicks()) return;
     const { clock, tickMs = 100 } = this.#options;
     this.#timer = clock.after(tickMs, () => {
+      this.#timer = undefined;
       this.#startTimer();
       this.#runUnlessStopped(() => this.#tick());
     });
+  }
+
+  /** A leader without other members sends no heartbeats. It needs ticks only for the time limits of reads and writes. */
+  #needsTicks(): boolean {
+    const { voters, learners } = this.#configuration;
+    const leadsAlone = this.#raft.role === 'leader' && voters.length + learners.length === 1;
+    return !leadsAlone || this.#persisting !== undefined || !this.#reads.isEmpty;
   }
 
   #tick(): void {
@@ -310,6 +320,7 @@ export class RaftRunner {
       this.#compact();
     }
     this.#applyAndAnswerReads();
+    if (this.#started) this.#startTimer();
   }
 
   /** Applies newly committed entries, and answers reads that were waiting for them. */
@@ -382,6 +393,8 @@ export class RaftRunner {
     const held = this.#options.machine.apply(committed);
     this.#applied = last.entry.index;
     this.#configuration = last.configuration;
+    // Only members that are behind still need applied entries. A small one would keep a whole block of Node's buffer pool.
+    this.#log.evictTo(this.#applied);
     // More committed entries may be waiting.
     this.#workNextTurn();
     if (held === undefined) return;

@@ -36,6 +36,11 @@ export class ValueReader {
     }
   }
 
+  clearCache(): void {
+    this.#recent.clear();
+    this.#recentBytes = 0;
+  }
+
   read(version: KeyVersion): Uint8Array {
     const recent = version.sub === 0 ? this.#recent.get(version.mod) : undefined;
     if (recent !== undefined) return recent;

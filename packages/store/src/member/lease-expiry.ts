@@ -1,7 +1,11 @@
 import type { Clock } from '@wherry/raft';
 import type { State } from '../core/state.ts';
+import { CheckTimer } from './check-timer.ts';
 
-const checkEveryMs = 500;
+/** Each check reads all leases, so leases that expire within this time share one. */
+const minDelayMs = 500;
+/** A TTL can be longer than the longest delay of a timer. */
+const maxDelayMs = 60_000;
 const revokesPerCheck = 500;
 
 export interface LeaseExpiryConfig {
@@ -22,32 +26,34 @@ export interface LeaseExpiryConfig {
 export class LeaseExpiry {
   readonly #config: LeaseExpiryConfig;
   readonly #proposed = new Set<number>();
-  #timer: { cancel(): void };
+  readonly #timer: CheckTimer;
 
   constructor(config: LeaseExpiryConfig) {
     this.#config = config;
-    this.#timer = this.#scheduleCheck();
+    this.#timer = new CheckTimer(config.clock, () => this.#check());
+    this.checkSoon();
+  }
+
+  /** Must be called when the leader has changed, and when a lease was granted or revoked. */
+  checkSoon(): void {
+    this.#timer.checkWithin(minDelayMs);
   }
 
   close(): void {
-    this.#timer.cancel();
-  }
-
-  #scheduleCheck(): { cancel(): void } {
-    return this.#config.clock.after(checkEveryMs, () => {
-      this.#timer = this.#scheduleCheck();
-      this.#check();
-    });
+    this.#timer.close();
   }
 
   #check(): void {
     const nowMs = this.#config.timeMs();
     if (nowMs === undefined) return;
+    let delayMs = maxDelayMs;
     for (const { id, expiresAtMs } of this.#config.state().leases.values()) {
+      delayMs = Math.min(delayMs, expiresAtMs - nowMs);
       if (expiresAtMs > nowMs || this.#proposed.has(id)) continue;
-      if (this.#proposed.size >= revokesPerCheck) return;
+      if (this.#proposed.size >= revokesPerCheck) break;
       this.#proposed.add(id);
       void this.#config.revoke(id, nowMs).then(() => this.#proposed.delete(id));
     }
+    this.#timer.checkWithin(Math.max(minDelayMs, delayMs));
   }
 }

@@ -2,6 +2,7 @@ import type { Clock } from '@wherry/raft';
 import type { Command } from '../core/command.ts';
 import type { State } from '../core/state.ts';
 import type { Alarm } from '../interface/etcd-store.ts';
+import { CheckTimer } from './check-timer.ts';
 
 export interface MemberMaintenanceConfig {
   memberId: number;
@@ -16,8 +17,11 @@ export interface MemberMaintenanceConfig {
   propose(command: Command): Promise<void>;
 }
 
-const checkEveryMs = 1000;
+const soonMs = 1000;
 const verifyEveryMs = 10_000;
+/** A comparison is a write on every member. It waits longer if there are only few new revisions. */
+const fewRevisions = 100;
+const verifyFewEveryMs = 60_000;
 
 /**
  * Proposes the periodic commands of a member. The member announces its name and client URLs, and clears its
@@ -25,7 +29,7 @@ const verifyEveryMs = 10_000;
  */
 export class MemberMaintenance {
   readonly #config: MemberMaintenanceConfig;
-  #timer: { cancel(): void };
+  readonly #timer: CheckTimer;
   #busy = false;
   #verifiedRevision = 0;
   #verifiedAtMs: number;
@@ -33,24 +37,28 @@ export class MemberMaintenance {
   constructor(config: MemberMaintenanceConfig) {
     this.#config = config;
     this.#verifiedAtMs = config.clock.nowMs();
-    this.#timer = this.#scheduleCheck();
+    this.#timer = new CheckTimer(config.clock, () => void this.#proposeDueCommands());
+    this.checkSoon();
+  }
+
+  /** Must be called when the members or the alarms have changed. */
+  checkSoon(): void {
+    this.#timer.checkWithin(soonMs);
   }
 
   close(): void {
-    this.#timer.cancel();
-  }
-
-  #scheduleCheck(): { cancel(): void } {
-    return this.#config.clock.after(checkEveryMs, () => {
-      this.#timer = this.#scheduleCheck();
-      if (!this.#busy) void this.#proposeDueCommands();
-    });
+    this.#timer.close();
   }
 
   async #proposeDueCommands(): Promise<void> {
+    if (this.#busy) return;
     this.#busy = true;
-    for (const command of this.#dueCommands()) await this.#config.propose(command);
+    const commands = this.#dueCommands();
+    for (const command of commands) await this.#config.propose(command);
     this.#busy = false;
+    // A proposal may have failed.
+    if (commands.length > 0) this.checkSoon();
+    else if (this.#config.state().members.length > 1) this.#timer.checkWithin(verifyEveryMs);
   }
 
   #dueCommands(): Command[] {
@@ -67,9 +75,11 @@ export class MemberMaintenance {
 
   #verify(): Command | undefined {
     const { clock, state, chain, isLeader: leads } = this.#config;
-    const { revision } = state();
+    const { revision, members } = state();
     const now = clock.nowMs();
-    if (!leads() || revision === this.#verifiedRevision || now < this.#verifiedAtMs + verifyEveryMs) return undefined;
+    if (!leads() || members.length === 1 || revision === this.#verifiedRevision) return undefined;
+    const intervalMs = revision - this.#verifiedRevision < fewRevisions ? verifyFewEveryMs : verifyEveryMs;
+    if (now < this.#verifiedAtMs + intervalMs) return undefined;
     this.#verifiedRevision = revision;
     this.#verifiedAtMs = now;
     return { type: 'verify', revision, chain: chain() };

@@ -131,7 +131,8 @@ class RunningMember {
   readonly #proposer: Proposer;
   readonly #replica: Replica;
   readonly #raft: Pick<RaftStatus, 'role' | 'term' | 'leader'> = { role: 'follower', term: 0, leader: 0 };
-  readonly #routines: { close(): void }[] = [];
+  readonly #routines: { checkSoon(): void; close(): void }[] = [];
+  readonly #leaderListeners: (() => void)[] = [];
   /** The raft member. Undefined until it has started. */
   #runner: RaftRunner | undefined;
   #failed = false;
@@ -207,6 +208,7 @@ class RunningMember {
       membership: new Membership({ state: () => this.#replica.state, runner, clock, random, timeoutMs }),
       clock,
       limits: this.#limits,
+      onLeaderChange: (listener) => void this.#leaderListeners.push(listener),
       close: () => this.#close(runner),
     });
   }
@@ -238,6 +240,7 @@ class RunningMember {
       onAnswered: (sequence, answers) => this.#proposer.applied(sequence, answers),
       onInstalled: (wasApplied) => this.#proposer.appliedBySnapshot(wasApplied),
       onClusterChanged: () => this.#clusterChanged(),
+      onLeasesChanged: () => this.#wakeRoutines(),
       onDiverged: () => void this.#propose({ type: 'alarm', action: 'raise', alarm: { member: id, type: 'corrupt' } }),
       onFailure: (error) => {
         this.#fail(error);
@@ -254,12 +257,20 @@ class RunningMember {
   #raftChanged({ role, term, leader }: Pick<RaftStatus, 'role' | 'term' | 'leader'>): void {
     const changed = leader !== this.#raft.leader || term !== this.#raft.term;
     Object.assign(this.#raft, { role, term, leader });
-    if (changed && leader !== 0) this.#proposer.leaderChanged();
+    if (!changed) return;
+    if (leader !== 0) this.#proposer.leaderChanged();
+    this.#wakeRoutines();
+    for (const listener of this.#leaderListeners) listener();
+  }
+
+  #wakeRoutines(): void {
+    for (const routine of this.#routines) routine.checkSoon();
   }
 
   #clusterChanged(): void {
     const { members, removed } = this.#replica.state;
     this.#options.transport.setPeers(addressesOf(members), removed);
+    this.#wakeRoutines();
     if (removed.includes(this.#options.id)) void this.#leave();
   }
 

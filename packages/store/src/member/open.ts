@@ -13,6 +13,9 @@ import type { Store } from './store.ts';
 
 const silentLogger: StoreLogger = { info() {}, warn() {}, error() {} };
 
+/** Heartbeats are most of the work of idle members. Three of them fit into the shortest election timeout of 10 ticks. */
+const heartbeatTicks = 3;
+
 /** The transport of a member without peers. */
 const singleMemberTransport: Transport = {
   start: async () => undefined,
@@ -71,6 +74,7 @@ async function openAndConnect(options: OpenStoreOptions): Promise<Store> {
     log,
     onFailure,
     random: Math.random,
+    heartbeatTicks,
   });
   members = () => store.members();
   return store;

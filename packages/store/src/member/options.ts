@@ -26,7 +26,7 @@ export const defaultLimits: Limits = {
   watchQueueBytes: 64 << 20,
   quotaBytes: 8 * 2 ** 30,
   cacheBytes: 4 << 20,
-  flushAfterMs: 100,
+  flushAfterMs: 60_000,
   flushBytes: 1 << 20,
 };
 

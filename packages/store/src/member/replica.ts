@@ -27,8 +27,8 @@ export interface ReplicaLimits extends WatchLimits {
   /** The size of the cache of recent values. */
   cacheBytes: number;
   /**
-   * The time that applied changes wait before they are written to disk. On a slow disk they wait longer. After a crash,
-   * changes that were not written are applied again from the log.
+   * The time that applied changes wait before they are written to disk. After a crash, changes that were not written
+   * are applied again from the log.
    */
   flushAfterMs: number;
   /** The size of the waiting changes above which they are written to disk immediately. */
@@ -48,6 +48,8 @@ export interface ReplicaConfig {
   onInstalled(wasApplied: (sequence: number) => boolean): void;
   /** Called when members, their addresses or alarms have changed. */
   onClusterChanged(): void;
+  /** Called when a lease was granted or revoked. */
+  onLeasesChanged(): void;
   /** Called when the content of this member differs from the leader's. */
   onDiverged(): void;
   /** Called when the disk of the state failed. */
@@ -57,9 +59,6 @@ export interface ReplicaConfig {
 /** The size of unflushed changes above which applying waits for the disk. */
 const maxUnflushedBytes = 64 << 20;
 const trimPerFlush = 2000;
-/** Changes wait this many times as long as the last flush took. That leaves a slow disk to the log, for which clients wait. */
-const slowFlushFactor = 20;
-const maxSlowFlushDelayMs = 10_000;
 
 /**
  * The state machine of a raft member. Committed entries are already durable in the log, so it applies them in memory,
@@ -81,7 +80,6 @@ export class Replica implements StateMachine {
   #diskWork: Promise<unknown> = Promise.resolve();
   #flushTimer: { cancel(): void } | undefined;
   #flushQueued = false;
-  #lastFlushTookMs = 0;
   /** The last log entry that is part of the state on disk. */
   #flushed: SnapshotMetadata;
   #failure: unknown;
@@ -131,7 +129,8 @@ export class Replica implements StateMachine {
     if (events.length > 0) this.watchers.publish(this.#state.revision, events);
     for (const [sequence, answers] of answered) this.#config.onAnswered(sequence, answers);
     if (this.#disk.bytes > this.#config.limits.flushBytes) this.#queueFlush();
-    else this.#flushTimer ??= this.#config.clock.after(this.#flushDelayMs(), () => this.#queueFlush());
+    else this.#flushTimer ??= this.#config.clock.after(this.#config.limits.flushAfterMs, () => this.#flushAtRest());
+    this.#flushToTrim();
     if (this.#disk.bytes > maxUnflushedBytes) return this.flush().then(() => undefined);
   }
 
@@ -213,7 +212,7 @@ export class Replica implements StateMachine {
     setAppliedEntry(state, entry);
     if (entry.type === 'config') {
       applyConfiguration(state, decodeConfigurationChange(entry.data), configuration);
-      this.#config.onClusterChanged();
+      this.#clusterChanged();
       return;
     }
     // The first entry of a leader's term is empty.
@@ -228,7 +227,8 @@ export class Replica implements StateMachine {
       this.#addEvents(applied, events);
       if (own) answers.push(toCommandResult(applied.response, this.#resolve));
       if (applied.diverged) this.#config.onDiverged();
-      if (command.type === 'memberAttributes' || command.type === 'alarm') this.#config.onClusterChanged();
+      if (command.type === 'memberAttributes' || command.type === 'alarm') this.#clusterChanged();
+      if (command.type === 'leaseGrant' || command.type === 'leaseRevoke') this.#config.onLeasesChanged();
     }
     if (own) answered.push([batch.sequence, answers]);
   }
@@ -252,9 +252,16 @@ export class Replica implements StateMachine {
     }
   }
 
-  #flushDelayMs(): number {
-    const forSlowDiskMs = Math.min(this.#lastFlushTookMs * slowFlushFactor, maxSlowFlushDelayMs);
-    return Math.max(this.#config.limits.flushAfterMs, forSlowDiskMs);
+  /** The next start reads the members from the state on disk, before it applies the log. So their changes do not wait. */
+  #clusterChanged(): void {
+    this.#queueFlush();
+    this.#config.onClusterChanged();
+  }
+
+  /** A store that has not reached `flushBytes` in time has too few writes to gain from its cache. */
+  #flushAtRest(): void {
+    this.#values.clearCache();
+    this.#queueFlush();
   }
 
   #queueFlush(): void {
@@ -273,14 +280,12 @@ export class Replica implements StateMachine {
     const { appliedIndex } = this.#state;
     if (appliedIndex === this.#flushed.index && !trimmed) return;
     const metadata = snapshotMetadataOf(this.#state);
-    const startMs = this.#config.clock.nowMs();
     try {
       await this.#disk.flush(this.#journal.writeSummary(this.#state));
     } catch (error) {
       this.#fail(error);
       throw error;
     }
-    this.#lastFlushTookMs = this.#config.clock.nowMs() - startMs;
     this.#flushed = metadata;
     this.#flushToTrim();
   }

@@ -47,6 +47,7 @@ async function copyAndApplyLog(source: DataDirectory): Promise<StoppedMember> {
     onAnswered() {},
     onInstalled() {},
     onClusterChanged() {},
+    onLeasesChanged() {},
     onDiverged() {},
     // `flush` rejects with the same error.
     onFailure() {},

@@ -69,6 +69,7 @@ export interface StoreConfig {
   membership: Membership;
   clock: Clock;
   limits: Limits;
+  onLeaderChange(listener: () => void): void;
   /** Stops the member with all its parts. */
   close(): Promise<void>;
 }
@@ -292,6 +293,11 @@ export class Store implements Storage, EtcdStore {
   /** Replaces the quota with which this member was opened. */
   setQuota(settings: QuotaSettings): void {
     this.#quota.settings = settings;
+  }
+
+  /** Calls the listener whenever the leader or the term in status() has changed, until the store is closed. */
+  onLeaderChange(listener: () => void): void {
+    this.#config.onLeaderChange(listener);
   }
 
   stats(): StoreStats {

@@ -1,7 +1,7 @@
 import { openMemoryStore, type Storage } from '@wherry/store';
 import { startEtcdApi } from '@wherry/store/etcd-api';
 import { openExternalStore } from '@wherry/store/external';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { CacheHub } from '../hub.ts';
 import { RevisionTimestamps } from './revision-timestamps.ts';
 
@@ -101,11 +101,25 @@ describe.each(stores)('with %s', (_, openStorage) => {
   test('nothing is recorded while the store is idle', async () => {
     const { times } = await start();
     await write();
-    await times.record();
-    const revision = await storage.currentRevision();
+    await times.bounds();
+    const transactions = vi.spyOn(storage, 'txn');
     await times.record();
     await times.bounds();
-    expect(await storage.currentRevision()).toBe(revision);
+    expect(transactions).not.toHaveBeenCalled();
+  });
+
+  test('the times of Leases wait until there are many, or another object is written', async () => {
+    const { hub, times } = await start();
+    const recordsAfterWrite = async (key: string): Promise<number | undefined> => {
+      nowMs += 10_000;
+      await storage.txn({ compares: [], success: [{ type: 'put', key, value: Buffer.from('x') }] });
+      await hub.sync();
+      await times.recordIfDue();
+      return (await storage.get('/wherry/write-times')).kv?.version;
+    };
+    for (let i = 0; i < 200; i++) expect(await recordsAfterWrite('/registry/leases/a')).toBe(1);
+    expect(await recordsAfterWrite('/registry/leases/a')).toBe(2);
+    expect(await recordsAfterWrite('/registry/things/a')).toBe(3);
   });
 
   test('the times of compacted revisions are dropped, also if another client compacted them', async () => {

@@ -30,11 +30,16 @@ const maxPending = 1_000;
  * the same time.
  */
 const maxAttempts = 10;
+/** An idle cluster only renews Leases. Their times are not worth a write until there are this many moments. */
+const leaseMomentsPerRecord = 200;
+const leasesPrefix = '/registry/leases/';
 
 /** A moment that is not stored yet. */
 interface PendingMoment extends WriteMoment {
   /** True if the moment is the time at which the caches were filled. The last write can then be older than `timeMs`. */
   isFill: boolean;
+  /** False if only Leases were written. */
+  isUrgent: boolean;
 }
 
 export interface RevisionTimestampsOptions {
@@ -78,13 +83,14 @@ export class RevisionTimestamps implements WriteObserver {
   }
 
   filled(revision: number): void {
-    this.#pending.push({ timeMs: this.#now(), revision, supersededBytes: 0, isFill: true });
+    this.#pending.push({ timeMs: this.#now(), revision, supersededBytes: 0, isFill: true, isUrgent: true });
     this.#pendingSinceMs = -Infinity;
   }
 
   wrote(events: readonly WatchEvent[]): void {
     const revision = events.at(-1)?.kv.modRevision;
     if (revision === undefined) return;
+    const isUrgent = events.some(({ kv }) => !kv.key.startsWith(leasesPrefix));
     let supersededBytes = 0;
     for (const { previous } of events)
       if (previous !== undefined) supersededBytes += previous.key.length + previous.value.length;
@@ -93,11 +99,11 @@ export class RevisionTimestamps implements WriteObserver {
     const isNear = timeMs >= this.#pendingSinceMs && timeMs < this.#pendingSinceMs + this.#spacingMs;
     if (last !== undefined && (isNear || this.#pending.length >= maxPending)) {
       supersededBytes += last.supersededBytes;
-      Object.assign(last, { timeMs, revision, supersededBytes, isFill: false });
+      Object.assign(last, { timeMs, revision, supersededBytes, isFill: false, isUrgent: isUrgent || last.isUrgent });
       return;
     }
     this.#pendingSinceMs = timeMs;
-    this.#pending.push({ timeMs, revision, supersededBytes, isFill: false });
+    this.#pending.push({ timeMs, revision, supersededBytes, isFill: false, isUrgent });
   }
 
   /** Stores the observed moments, and reads the records of other apiservers. */
@@ -106,6 +112,12 @@ export class RevisionTimestamps implements WriteObserver {
     await this.#recording?.catch(() => undefined);
     this.#recording ??= this.#recordOrRead().finally(() => (this.#recording = undefined));
     return this.#recording;
+  }
+
+  /** Like record(), but lets the times of a few writes of Leases wait. */
+  async recordIfDue(): Promise<void> {
+    if (this.#pending.some(({ isUrgent }) => isUrgent) || this.#pending.length >= leaseMomentsPerRecord)
+      await this.record();
   }
 
   /** Returns the last write at or before a time. Returns undefined if the store no longer has that revision. */
@@ -154,22 +166,24 @@ export class RevisionTimestamps implements WriteObserver {
     } catch (error) {
       if (!(error instanceof StorageError) || error.code !== 'no-space') throw error;
       // A full external etcd accepts no record. The moments stay pending, and its history can still be read.
-      await this.#readRecords((await this.#storage.get(key)).kv);
     }
     this.#hasReadRecords = true;
   }
 
   async #record(): Promise<void> {
+    // A transaction is a write to the log even if it fails or changes nothing, so the records are read first.
+    await this.#readRecords((await this.#storage.get(key)).kv);
     for (let attempt = 1; attempt <= maxAttempts; attempt++) {
       const moments = this.#unrecorded();
+      if (moments.length === 0) return;
       const { succeeded, revision, results } = await this.#storage.txn({
         compares: [{ key: key, target: 'modRevision', op: '=', value: this.#recordRevision }],
-        success: moments.length === 0 ? [] : [{ type: 'put', key: key, value: encodeWriteMoments(moments) }],
+        success: [{ type: 'put', key: key, value: encodeWriteMoments(moments) }],
         failure: [{ type: 'get', key: key }],
         ignoreQuota: true,
       });
       if (succeeded) {
-        if (moments.length > 0) this.#add(moments, revision);
+        this.#add(moments, revision);
         return;
       }
       await this.#readRecords(results[0]?.kvs[0]);

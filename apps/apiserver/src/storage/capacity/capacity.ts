@@ -64,6 +64,8 @@ export class Capacity {
   #inherited: StoreSize | undefined;
   #hasStarted = false;
   #wasFull = false;
+  /** Called for each write that is checked. An update must follow, also if the write never reaches the store. */
+  onAdmit: (() => void) | undefined;
 
   /** @param cachedBytes returns the estimated memory of all watch caches */
   constructor(options: CapacityOptions, storage: Storage, cachedBytes: () => number, log: Logger) {
@@ -103,6 +105,7 @@ export class Capacity {
    * @throws {StorageError} `no-space` if the write does not fit
    */
   admit(priority: WritePriority, memoryBytes: number): void {
+    this.onAdmit?.();
     if (priority === 'growth' && this.#isOutOfMemory()) throw new StorageError('no-space', this.#memoryMessage());
     if (priority === 'upkeep' && this.#usedShare() > reserveShare)
       throw new StorageError('no-space', 'database space exceeded: the reserve for small changes is used up');

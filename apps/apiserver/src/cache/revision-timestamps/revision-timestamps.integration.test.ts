@@ -117,8 +117,8 @@ describe.each(stores)('with %s', (_, openStorage) => {
       await times.recordIfDue();
       return (await storage.get('/wherry/write-times')).kv?.version;
     };
-    for (let i = 0; i < 200; i++) expect(await recordsAfterWrite('/registry/leases/a')).toBe(1);
-    expect(await recordsAfterWrite('/registry/leases/a')).toBe(2);
+    for (let i = 0; i < 200; i++) expect(await recordsAfterWrite('/registry/leases.coordination.k8s.io/a')).toBe(1);
+    expect(await recordsAfterWrite('/registry/leases.coordination.k8s.io/a')).toBe(2);
     expect(await recordsAfterWrite('/registry/things/a')).toBe(3);
   });
 

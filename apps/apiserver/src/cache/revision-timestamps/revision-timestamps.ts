@@ -32,7 +32,7 @@ const maxPending = 1_000;
 const maxAttempts = 10;
 /** An idle cluster only renews Leases. Their times are not worth a write until there are this many moments. */
 const leaseMomentsPerRecord = 200;
-const leasesPrefix = '/registry/leases/';
+const leasesPrefix = '/registry/leases.coordination.k8s.io/';
 
 /** A moment that is not stored yet. */
 interface PendingMoment extends WriteMoment {

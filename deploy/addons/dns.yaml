@@ -140,20 +140,23 @@ spec:
             - { name: liveness-probe, containerPort: 8080, protocol: TCP }
             - { name: readiness-probe, containerPort: 8181, protocol: TCP }
           # The other probes begin after this one has passed. It allows ten minutes, for hosts with little CPU.
+          # It waits for readiness, so that the period of the readiness probe does not delay the start.
           startupProbe:
-            httpGet: { path: /health, port: liveness-probe }
+            httpGet: { path: /ready, port: readiness-probe }
             periodSeconds: 1
             timeoutSeconds: 10
             failureThreshold: 600
           livenessProbe:
             httpGet: { path: /health, port: liveness-probe }
             initialDelaySeconds: 60
+            periodSeconds: 20
             timeoutSeconds: 5
-            failureThreshold: 5
+            failureThreshold: 3
           readinessProbe:
             httpGet: { path: /ready, port: readiness-probe }
-            periodSeconds: 2
+            periodSeconds: 5
             timeoutSeconds: 5
+            failureThreshold: 2
           resources:
             requests: { cpu: 100m, memory: 70Mi }
             limits: { memory: 170Mi }

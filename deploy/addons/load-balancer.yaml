@@ -119,6 +119,7 @@ metadata:
   labels:
     component: cloud-controller-manager
 spec:
+  # Wherry installs the add-on with 0 replicas while it has no work (docs/add-ons.md).
   # Several replicas need the flag --leader-elect.
   replicas: 1
   strategy: { type: Recreate }

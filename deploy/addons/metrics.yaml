@@ -140,16 +140,18 @@ spec:
           ports:
             - { name: https, containerPort: 10250, protocol: TCP }
           # The other probes begin after this one has passed. It allows ten minutes, for hosts with little CPU.
+          # It waits for readiness, so that the period of the readiness probe does not delay the start.
           startupProbe:
-            httpGet: { path: /livez, port: https, scheme: HTTPS }
+            httpGet: { path: /readyz, port: https, scheme: HTTPS }
             periodSeconds: 1
             timeoutSeconds: 10
             failureThreshold: 600
-          # Ready as soon as there are values.
+          # Ready as soon as there are values. Each probe costs a TLS handshake, so one long attempt replaces several short ones.
           readinessProbe:
             httpGet: { path: /readyz, port: https, scheme: HTTPS }
-            periodSeconds: 5
-            timeoutSeconds: 5
+            periodSeconds: 15
+            timeoutSeconds: 15
+            failureThreshold: 1
           livenessProbe:
             httpGet: { path: /livez, port: https, scheme: HTTPS }
             periodSeconds: 30

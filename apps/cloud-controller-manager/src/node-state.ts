@@ -1,13 +1,8 @@
-import { isNodeReady, type Node } from '@wherry/api';
+import { isNodeReady, type Node, uninitializedTaint } from '@wherry/api';
 import { familyOf, formatIp, parseIp } from '@wherry/basics';
 
 /** Label of nodes that load balancers must not use. */
 const excludedLabel = 'node.kubernetes.io/exclude-from-external-load-balancers';
-/**
- * Taint that a kubelet with --cloud-provider=external sets on its new node. No pods are scheduled to the node until the
- * data of its machine is known.
- */
-export const uninitializedTaint = 'node.cloudprovider.kubernetes.io/uninitialized';
 /** Taints of nodes that are not initialized yet, or will soon be removed. */
 const unusableTaints: readonly string[] = [
   uninitializedTaint,
@@ -33,11 +28,6 @@ export function hasNodeChanged(old: Node, node: Node): boolean {
       ...(one.spec?.podCIDRs ?? []),
     ].join();
   return relevant(old) !== relevant(node);
-}
-
-/** Whether the node is new and still waits for the data of its machine. */
-export function isUninitialized({ spec }: Node): boolean {
-  return (spec?.taints ?? []).some(({ key }) => key === uninitializedTaint);
 }
 
 /** Returns the InternalIPs of a node, in canonical form. */

@@ -1,12 +1,4 @@
-import { loadBalancer, type Service } from '@wherry/api';
-
-/**
- * Whether the loadBalancerClass of the Service belongs to this controller manager. Services of other classes are
- * ignored.
- */
-export function isOwnLoadBalancerClass({ spec }: Service): boolean {
-  return spec.loadBalancerClass === undefined || spec.loadBalancerClass === loadBalancer.className;
-}
+import { isOwnLoadBalancerClass, type Service } from '@wherry/api';
 
 /** Whether a Service has changed in its spec, its annotations, or because it is being deleted. */
 export function hasServiceChanged(old: Service, service: Service): boolean {

@@ -2,6 +2,7 @@ import { clusterRoleAggregationController } from './clusterrole-aggregation/cont
 import type { KeyObject } from 'node:crypto';
 import type { KeyPair } from '@wherry/pki';
 import { addOnRedundancyController } from './add-on-redundancy/controller.ts';
+import { addOnStartController } from './add-on-start/controller.ts';
 import { attachDetachController } from './attach-detach/controller.ts';
 import { bootstrapSigner } from './bootstrap-token/sign.ts';
 import { tokenCleaner } from './bootstrap-token/clean.ts';
@@ -93,6 +94,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
     replicationControllerController(options.concurrentRcSyncs),
     deploymentController(options.concurrentDeploymentSyncs),
     addOnRedundancyController(),
+    addOnStartController(),
     disruptionController(),
     horizontalPodAutoscaler(options),
     jobController(options.concurrentJobSyncs),
@@ -141,6 +143,7 @@ const names = [
   'replicationcontroller-controller',
   'deployment-controller',
   'add-on-redundancy-controller',
+  'add-on-start-controller',
   'disruption-controller',
   'horizontal-pod-autoscaler-controller',
   'job-controller',

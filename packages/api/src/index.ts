@@ -60,7 +60,14 @@ export { formatTimeInZone, isTimeZone, nextCronTime, parseCronSchedule, type Cro
 export { isForbiddenKubeletLabel } from './logic/kubelet-labels.ts';
 export * from './logic/backup-hooks.ts';
 export { addOnNames } from './logic/add-ons.ts';
-export { loadBalancer, loadBalancerSource, type LoadBalancerSource } from './logic/load-balancer.ts';
+export {
+  isOwnLoadBalancerClass,
+  isUninitialized,
+  loadBalancer,
+  loadBalancerSource,
+  uninitializedTaint,
+  type LoadBalancerSource,
+} from './logic/load-balancer.ts';
 export { localPath, volumeRecordsFolder, type VolumeRecord } from './logic/local-path.ts';
 export * from './logic/shared-volumes.ts';
 export * from './logic/volume-backup.ts';

@@ -62,16 +62,19 @@ describe('a bundle without access to the rest of the repository', () => {
     expect((await run(process.execPath, args, options())).stdout).toContain('--challenge-port');
   });
 
-  test('the program of the metrics-server contains the vertical autoscaler, but no schemas of the API', async () => {
+  test('the program of the metrics-server contains the vertical autoscaler', async () => {
     const { stdout } = await run(
       process.execPath,
       [...confined('metrics-server'), 'vertical-pod-autoscaler', '--help'],
       options(),
     );
     expect(stdout).toContain('--recommender-interval');
+  });
+
+  test('the programs that run in every cluster contain no schemas of the API', () => {
     const hasSchemas = (program: string) =>
       readFileSync(programFile(program), 'utf8').includes('topologySpreadConstraints');
-    expect(['cloud-controller-manager', 'metrics-server'].map(hasSchemas)).toEqual([true, false]);
+    expect(['cloud-controller-manager', 'metrics-server', 'cluster-dns'].map(hasSchemas)).toEqual([true, false, false]);
   });
 
   test.for(podPrograms)('%s has only ASCII characters, so that V8 needs one byte for each', (program) => {

@@ -31,21 +31,20 @@ const programs: readonly Program[] = [
   {
     name: 'cluster-dns',
     flags: (port) => ['--port=0', `--ready-bind-address=127.0.0.1:${port}`, '--upstream=none', ...withoutServers],
-    probes: { 'http:/ready': 2 },
+    probes: { 'http:/ready': 5 },
   },
   {
     name: 'metrics-server',
     flags: (port) => [`--secure-port=${port}`, '--kubelet-insecure-tls', '--kubelet-use-node-status-port'],
-    probes: { 'https:/readyz': 5, 'https:/livez': 30 },
+    probes: { 'https:/readyz': 15, 'https:/livez': 30 },
   },
-  { name: 'cloud-controller-manager', flags: (port) => [`--port=${port}`], probes: { 'http:/healthz': 30 } },
 ];
 const withoutServers = ['--health-bind-address=', '--metrics-bind-address='];
 /** Ten seconds after their start, the programs free memory. */
 const settleMs = 15_000;
 const cpuIntervalMs = 30_000;
 
-/** Memory and CPU time of the default add-ons, as processes with the programs and the environment of their images. */
+/** Memory and CPU time of the add-ons at rest, as processes with the programs and the environment of their images. */
 export async function addOnMemory(): Promise<Table> {
   const folder = mkdtempSync(join(tmpdir(), 'wherry-bench-add-ons-'));
   await using stack = new AsyncDisposableStack();

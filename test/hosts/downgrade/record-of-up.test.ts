@@ -22,6 +22,8 @@ const nextSnapshot = () =>
   eventually('a scheduled backup', () => globSync(`${directory}/*.backup`)[0] ?? false, timeoutMs);
 const pidOf = (daemon: string) => Number.parseInt(readFileSync(`/run/wherry/${daemon}.pid`, 'utf8'), 10);
 const flagsOf = (daemon: string) => readFileSync(`/proc/${pidOf(daemon)}/cmdline`, 'utf8');
+const balancerReplicas = () =>
+  newer('get', 'deployment/cloud-controller-manager', '--namespace=kube-system', '--output=jsonpath={.spec.replicas}');
 
 beforeAll(async () => {
   await startWithRetries(() => ok(join(released.root, 'scripts/up'), ['--no-demo'], { env: released.env, timeoutMs }));
@@ -39,6 +41,7 @@ test('before the upgrade, a new setting leaves the older supervisor its daemons'
 
 test('after the upgrade, the maintenance writes the snapshots to the same directory', async () => {
   await newer('upgrade');
+  expect(await balancerReplicas()).toBe('0');
   expect(flagsOf('apiserver')).not.toContain('--backup');
   rmSync(await nextSnapshot());
   await older('etcd', 'snapshot', 'status', await nextSnapshot());
@@ -52,6 +55,7 @@ test("the manual's commands let the older version take over", async () => {
   )!;
   await ok('sh', ['-ec', commands!]);
   await older('upgrade');
+  expect(await balancerReplicas()).toBe('1');
   expect(flagsOf('apiserver')).toContain(`--backup-dir=${directory}`);
   expect(flagsOf('kubelet')).toContain('--max-pods=77');
 });

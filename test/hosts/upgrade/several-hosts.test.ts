@@ -81,7 +81,6 @@ test('the pods of add-ons run the images that this version has built on their ho
     (status?.containerStatuses ?? []).map(({ image, imageID }) => ({ image, imageID, node: spec.nodeName })),
   );
   expect(images.map(({ image }) => image).toSorted()).toEqual([
-    'wherry/cloud-controller-manager:1',
     'wherry/cluster-dns:1',
     'wherry/cluster-dns:1',
     'wherry/metrics-server:1',

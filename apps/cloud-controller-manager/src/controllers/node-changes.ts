@@ -1,5 +1,4 @@
-import type { Node, NodeAddress, Taint } from '@wherry/api';
-import { isUninitialized, uninitializedTaint } from '../node-state.ts';
+import { isUninitialized, type Node, type NodeAddress, type Taint, uninitializedTaint } from '@wherry/api';
 import type { Machine } from '../provider.ts';
 
 const shutdownTaint: Taint = { key: 'node.cloudprovider.kubernetes.io/shutdown', effect: 'NoSchedule' };

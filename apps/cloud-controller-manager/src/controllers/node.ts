@@ -1,5 +1,5 @@
 import { isNotFound } from '@wherry/apimachinery';
-import { nodes as nodeResource, isNodeReady, type Node } from '@wherry/api';
+import { nodes as nodeResource, isNodeReady, isUninitialized, type Node } from '@wherry/api';
 import {
   type EventRecorder,
   type Informer,
@@ -9,7 +9,6 @@ import {
   WorkQueue,
 } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
-import { isUninitialized } from '../node-state.ts';
 import type { CloudProvider } from '../provider.ts';
 import { nodeChangeFor, type NodePatch } from './node-changes.ts';
 

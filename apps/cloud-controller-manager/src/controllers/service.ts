@@ -1,9 +1,15 @@
 import { isConflict, isNotFound } from '@wherry/apimachinery';
-import { loadBalancer, type LoadBalancerIngress, services as serviceResource, type Service } from '@wherry/api';
+import {
+  isOwnLoadBalancerClass,
+  loadBalancer,
+  type LoadBalancerIngress,
+  services as serviceResource,
+  type Service,
+} from '@wherry/api';
 import { type Informer, keyOf, runWorkers, WorkQueue } from '@wherry/client';
 import { hasNodeChanged } from '../node-state.ts';
 import type { LoadBalancer } from '../provider.ts';
-import { hasServiceChanged, isOwnLoadBalancerClass, needsLoadBalancer } from '../service-state.ts';
+import { hasServiceChanged, needsLoadBalancer } from '../service-state.ts';
 import type { NodeControllerOptions } from './node.ts';
 
 const { finalizer } = loadBalancer;

@@ -1,7 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { configMaps, type ConfigMap, loadBalancer, type Node, serviceCidrs, type Service } from '@wherry/api';
+import {
+  configMaps,
+  type ConfigMap,
+  isUninitialized,
+  loadBalancer,
+  type Node,
+  serviceCidrs,
+  type Service,
+} from '@wherry/api';
 import { EventRecorder, Informer, keyOf } from '@wherry/client';
-import { internalIPsOf, isUninitialized, isUsableByLoadBalancers } from '../node-state.ts';
+import { internalIPsOf, isUsableByLoadBalancers } from '../node-state.ts';
 import type { CloudProvider, LoadBalancer, Machine, ProviderContext } from '../provider.ts';
 import { needsLoadBalancer } from '../service-state.ts';
 import type { AddressAssignment, LoadBalancerState, PortsOfNode } from './load-balancer-state.ts';

@@ -1,16 +1,7 @@
-import {
-  endpointSlices,
-  namespaces,
-  pods,
-  services,
-  type EndpointSlice,
-  type Namespace,
-  type Pod,
-  type Resource,
-  type Service,
-} from '@wherry/api';
+import type { EndpointSlice, Namespace, Pod, Resource, Service } from '@wherry/api';
 import { Informer, type InformerOptions, type RestClient } from '@wherry/client';
 import type { ClusterIndex } from '../core/cluster-index.ts';
+import { endpointSlices, namespaces, pods, services } from './resources.ts';
 
 type Watched = Service | EndpointSlice | Namespace | Pod;
 

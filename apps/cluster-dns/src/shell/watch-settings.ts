@@ -1,8 +1,9 @@
-import { configMaps, nodes, type ConfigMap, type Node } from '@wherry/api';
+import type { ConfigMap, Node } from '@wherry/api';
 import { EventRecorder, Informer, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import type { HostNames } from '../core/host-names.ts';
 import type { ActiveSettings } from './active-settings.ts';
+import { configMaps, nodes } from './resources.ts';
 
 export interface SettingsWatchOptions {
   readonly settings: ActiveSettings;

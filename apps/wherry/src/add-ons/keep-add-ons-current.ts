@@ -3,6 +3,7 @@ import { Progress } from '../host/progress.ts';
 import { type AddOn, addOns } from './add-on-list.ts';
 import { type AddOnRecord, readAddOnRecords, recordAppliedAddOn } from './add-on-record.ts';
 import { readMissingVersions } from './gateway/install-definitions.ts';
+import { canLoadBalancerBeIdle } from './idle-load-balancer.ts';
 import { installTraefikKinds } from './ingress/install-kinds.ts';
 import { wherryAppsOf, type ManifestValues, renderManifest, readChosenManifest } from './manifest.ts';
 import { releaseUserObjects } from './release-user-objects.ts';
@@ -111,7 +112,8 @@ export async function applyAddOn(
   // Traefik logs errors if it starts before its kinds are served.
   if (addOn.name === 'ingress') await installTraefikKinds(client);
   const withGatewayApi = addOn.name === 'ingress' && (await canServeGatewayApi(client));
-  const manifest = renderManifest(addOn, readChosenManifest(addOn, values), { ...values, withGatewayApi });
+  const isIdle = addOn.name === 'load-balancer' && (await canLoadBalancerBeIdle(client));
+  const manifest = renderManifest(addOn, readChosenManifest(addOn, values), { ...values, withGatewayApi, isIdle });
   const { objects, ...outcome } = await updateAddOn(client, manifest, { addOn, record, force });
   // Without a record, the next call still recognizes the objects of an earlier version.
   const isUnfinished = outcome.failed && record.applied === undefined;

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Deployment } from '@wherry/api';
+import type { Deployment, Probe } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { expect, test } from 'vitest';
 import { addOns, addOnManifestPath } from './add-on-list.ts';
@@ -78,6 +78,24 @@ test('every container has more than five minutes to start, and no probe has the 
     for (const probe of [startupProbe, livenessProbe, readinessProbe].filter((one) => one !== undefined))
       expect(probe.timeoutSeconds, name).toBeGreaterThanOrEqual(5);
   }
+});
+
+/** Returns the longest time from a hang until the probe has failed. A period begins when an attempt has ended. */
+function detectionSeconds({ periodSeconds = 10, timeoutSeconds = 1, failureThreshold = 3 }: Probe = {}): number {
+  return failureThreshold * (periodSeconds + timeoutSeconds);
+}
+
+test.each([
+  { name: 'dns', probes: 15, unreadySeconds: 21, restartSeconds: 75 },
+  { name: 'metrics', probes: 6, unreadySeconds: 30, restartSeconds: 120 },
+])('$name starts at once and detects a hang with $probes probes a minute', (limits) => {
+  const { spec } = find(readManifest(limits), 'Deployment') as Deployment;
+  const { startupProbe, readinessProbe, livenessProbe } = spec.template.spec.containers[0]!;
+  const perMinute = ({ periodSeconds = 10 }: Probe = {}): number => 60 / periodSeconds;
+  expect(startupProbe).toMatchObject({ httpGet: readinessProbe?.httpGet, periodSeconds: 1 });
+  expect(perMinute(readinessProbe) + perMinute(livenessProbe)).toBeLessThanOrEqual(limits.probes);
+  expect(detectionSeconds(readinessProbe)).toBeLessThanOrEqual(limits.unreadySeconds);
+  expect(detectionSeconds(livenessProbe)).toBeLessThanOrEqual(limits.restartSeconds);
 });
 
 test.each(manifests)('the pods of $name leave a lost node within seconds', (addOn) => {

@@ -24,6 +24,8 @@ export interface ManifestValues extends HttpsValues {
   readonly sharedExport?: SharedExport | undefined;
   /** Whether Traefik serves Gateway API. Without the definitions and roles, its provider would log errors. */
   readonly withGatewayApi?: boolean | undefined;
+  /** Whether the Deployment gets no replicas, because the add-on has no work. */
+  readonly isIdle?: boolean | undefined;
 }
 
 const appImage = /^wherry\/([\w-]+):1$/;
@@ -73,6 +75,7 @@ export function renderManifest(addOn: AddOn, manifest: readonly KubeObject[], va
     const { kind, metadata, spec, parameters } = object;
     if (kind === 'Service' && metadata.name === 'kube-dns' && spec !== undefined && values.dnsAddress !== undefined)
       spec['clusterIP'] = values.dnsAddress;
+    if (kind === 'Deployment' && spec !== undefined && values.isIdle === true) spec['replicas'] = 0;
     if (kind === 'StorageClass' && parameters?.['nodePath'] !== undefined && values.volumeFolder !== undefined)
       parameters['nodePath'] = values.volumeFolder;
     return values.sharedExport === undefined ? object : withExport(object, values.sharedExport);

@@ -1,3 +1,4 @@
+import type { Node } from '../types/core/node.ts';
 import type { Service } from '../types/core/service.ts';
 
 /**
@@ -32,13 +33,28 @@ export const loadBalancer = {
   hostPortsPath: '/host-ports',
 } as const;
 
+/**
+ * Taint that a kubelet with --cloud-provider=external sets on its new node. No pods are scheduled to the node until the
+ * data of its machine is known.
+ */
+export const uninitializedTaint = 'node.cloudprovider.kubernetes.io/uninitialized';
+
 export type LoadBalancerSource = 'nodes' | 'pool';
 
 /** Returns the source of the Service's addresses, or undefined if another load balancer serves the Service. */
 export function loadBalancerSource(service: Service): LoadBalancerSource | undefined {
-  const { type, loadBalancerClass = loadBalancer.className } = service.spec;
   // The annotation may be left from a time when the Service had no class.
-  if (type !== 'LoadBalancer' || loadBalancerClass !== loadBalancer.className) return undefined;
+  if (service.spec.type !== 'LoadBalancer' || !isOwnLoadBalancerClass(service)) return undefined;
   const source = service.metadata.annotations?.[loadBalancer.sourceAnnotation];
   return source === 'nodes' || source === 'pool' ? source : undefined;
+}
+
+/** Whether the loadBalancerClass of the Service belongs to Wherry's cloud-controller-manager. */
+export function isOwnLoadBalancerClass({ spec }: Service): boolean {
+  return spec.loadBalancerClass === undefined || spec.loadBalancerClass === loadBalancer.className;
+}
+
+/** Whether the node is new and still waits for the data of its machine. */
+export function isUninitialized({ spec }: Node): boolean {
+  return (spec?.taints ?? []).some(({ key }) => key === uninitializedTaint);
 }

@@ -1,4 +1,5 @@
 import type { CronJob, DaemonSet, Deployment, Job, StatefulSet } from '@wherry/api';
+import { isIdleLoadBalancer } from '@wherry/api/load-balancer-add-on';
 import { matchesEqualitySelector, type KubeObject } from '@wherry/apimachinery';
 import { workloadKinds, type ClusterView } from '../cluster-view.ts';
 import { noteOn, type Fault } from '../finding.ts';
@@ -13,7 +14,7 @@ export function* checkRisks(view: ClusterView): Iterable<Fault> {
   for (const workload of view.all()) {
     if (!workloadKinds.has(workload.kind ?? '') || view.topOf(workload) !== workload) continue;
     const { replicas = 1, suspend, strategy } = (workload as Deployment & Job).spec;
-    if (replicas === 0)
+    if (replicas === 0 && !isIdleLoadBalancer(workload as Deployment))
       yield noteOn(
         workload,
         'ScaledToZero',

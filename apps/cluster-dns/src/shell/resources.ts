@@ -1,4 +1,4 @@
-// These descriptions have no schemas, because the schemas of all kinds take several MB.
+// These descriptions have no schemas, because the schemas of all kinds would only take memory.
 
 import type { ConfigMap, EndpointSlice, Namespace, Node, Pod, Service } from '@wherry/api';
 import { customResource } from '@wherry/client';

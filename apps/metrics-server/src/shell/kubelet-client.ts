@@ -8,6 +8,8 @@ import type { MetricsFlags } from '../flags.ts';
 
 /** Maximum size of a kubelet's response. The response of a node with 1,000 containers has about 1 MB. */
 const maxBytes = 16 * 2 ** 20;
+/** With Node's default, the kernel would send a packet to each kubelet every second. */
+const tcpKeepAliveMs = 30_000;
 
 /** Reads the resource metrics of nodes from their kubelets. By default, it uses the credentials for the apiserver. */
 export class KubeletClient {
@@ -19,7 +21,13 @@ export class KubeletClient {
   constructor(config: ClientConfig, flags: MetricsFlags) {
     const kubeletConfig = configForKubelets(config, flags);
     const { secureContext, rejectUnauthorized, checkServerIdentity } = tlsIdentity(kubeletConfig);
-    this.#agent = new Agent({ secureContext, rejectUnauthorized, checkServerIdentity, keepAlive: true });
+    this.#agent = new Agent({
+      secureContext,
+      rejectUnauthorized,
+      checkServerIdentity,
+      keepAlive: true,
+      keepAliveMsecs: tcpKeepAliveMs,
+    });
     this.#credentials = new Credentials(kubeletConfig);
     this.#addressOptions = {
       addressTypes: flags.kubeletPreferredAddressTypes,

@@ -1,9 +1,14 @@
 import { nodes } from '@wherry/api';
+import { poll } from '@wherry/basics';
+import { buildInfo, describeBuild } from '@wherry/build-info';
 import type { RestClient } from '@wherry/client';
 import type { DaemonState } from './daemon-manager.ts';
 
 /** Annotation of a Node with the version of Wherry that its kubelet runs. */
 export const versionAnnotation = 'wherry.io/version';
+
+const versionTimeoutMs = 60_000;
+const pollMs = 250;
 
 export type HostVersions = ReadonlyMap<string, string | undefined>;
 
@@ -18,6 +23,14 @@ export async function hostVersions(client: RestClient): Promise<HostVersions> {
       name === undefined ? [] : [[name, annotations?.[versionAnnotation]] as const],
     ),
   );
+}
+
+/** Waits until the new kubelet has reported its version. */
+export async function waitForVersion(client: RestClient, nodeName: string): Promise<HostVersions> {
+  const current = describeBuild(await buildInfo());
+  const isReported = async (): Promise<boolean> => (await hostVersions(client)).get(nodeName) === current;
+  await poll(isReported, { timeoutMs: versionTimeoutMs, intervalMs: pollMs });
+  return hostVersions(client);
 }
 
 /** Returns the version in the path of an installed daemon, such as `/usr/local/lib/wherry/0.1.0-4d70304/`. */

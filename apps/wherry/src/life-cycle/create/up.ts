@@ -22,6 +22,7 @@ import type { Component, Host } from '../../config/host.ts';
 import { type NetworkFlags, networkFlagProblems, withNetworkFlags } from '../../config/network-flags.ts';
 import { type Settings, settingsOf } from '../../config/settings.ts';
 import { warmCompileCache } from '../../daemons/compile-cache.ts';
+import { waitForVersion } from '../../daemons/managers/versions.ts';
 import { runningSupervisor } from '../../daemons/supervisor/supervisor-state.ts';
 import { runtimeChangeProblems, runtimeProblems } from '../../host/choose-runtime.ts';
 import { lockHost, isHostLocked } from '../../host/files/host-lock.ts';
@@ -137,6 +138,8 @@ export async function up(options: UpOptions): Promise<void> {
   if (demoImageBuilt !== undefined) await runDemo(context, admin, demoImageBuilt);
   await allowCertificateRotation(admin);
   const others = addOns.map(({ name }) => name).filter((name) => !firstAddOns.includes(name));
+  // The replicas of the load balancer depend on the version of the node.
+  if (options.renew === true) await waitForVersion(admin, host.nodeName);
   await updateAddOns(context, admin, others);
   if (dns?.state === 'updated')
     await progress.step('cluster DNS answers', () => waitForAddOn(admin, 'dns', { timeoutMs: dnsTimeoutMs }));

@@ -1,6 +1,4 @@
 import { nodes } from '@wherry/api';
-import { poll } from '@wherry/basics';
-import { buildInfo, describeBuild } from '@wherry/build-info';
 import type { RestClient } from '@wherry/client';
 import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
@@ -13,10 +11,10 @@ import { restoreApiserverLists } from '../../daemons/apiserver-lists.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import {
-  type HostVersions,
   hostVersions,
   installedVersion,
   formatUpgradeResult,
+  waitForVersion,
 } from '../../daemons/managers/versions.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { writeHost } from '../../host/host.ts';
@@ -40,9 +38,7 @@ import {
 } from '../steps/start-daemons.ts';
 import { replaceOutdatedPods } from './replace-outdated-pods.ts';
 
-const versionTimeoutMs = 60_000;
 const apiTimeoutMs = 15_000;
-const pollMs = 250;
 
 export interface UpgradeOptions {
   paths: ClusterPaths;
@@ -94,6 +90,8 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
   await services.scheduleMaintenance();
   const backupWarning = unusedDirectoryWarning(paths, host);
   if (backupWarning !== undefined) progress.warn(backupWarning);
+  // Before the add-ons, whose replicas depend on the versions of the control planes.
+  const versions = await waitForVersion(client, host.nodeName);
   if (isControlPlane) {
     await progress.step('permissions and cluster-info', async () => {
       await updateClusterInfo(client, paths, host);
@@ -101,7 +99,6 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
     await updateAddOns(context, client);
   }
   await replaceOutdatedAddOnPods(context, client);
-  const versions = await waitForVersion(client, host.nodeName);
   return formatUpgradeResult(host.nodeName, oldVersion, versions, await controlPlaneNames(client));
 }
 
@@ -125,14 +122,6 @@ async function quorumProblems(paths: ClusterPaths, host: Host): Promise<string[]
   if (lost !== undefined) return [lost];
   const problem = quorumProblem(members, hostControlPlane(host).clientUrl);
   return problem === undefined ? [] : [`${problem}; repair them first, or use --force`];
-}
-
-/** Waits until the new kubelet has reported its version. */
-async function waitForVersion(client: RestClient, nodeName: string): Promise<HostVersions> {
-  const current = describeBuild(await buildInfo());
-  const isReported = async (): Promise<boolean> => (await hostVersions(client)).get(nodeName) === current;
-  await poll(isReported, { timeoutMs: versionTimeoutMs, intervalMs: pollMs });
-  return hostVersions(client);
 }
 
 async function controlPlaneNames(client: RestClient): Promise<string[]> {

@@ -2,7 +2,6 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureLeafCertificate, type KeyPair } from '@wherry/pki';
-import { ensureBaseImage } from '../../apps/wherry/src/add-ons/images/node-image.ts';
 import { requireHostRuntime } from '../../apps/wherry/src/runtimes/open-runtime.ts';
 import { buildDemoImage } from '../../apps/wherry/src/add-ons/images/demo.ts';
 import { writeKubeconfig } from '../harness/control-plane/write-kubeconfig.ts';
@@ -40,7 +39,6 @@ export class Worker implements AsyncDisposable {
   async start(): Promise<void> {
     await this.#host.start();
     const runtime = await requireHostRuntime(this.#host.engine.endpoint);
-    await ensureBaseImage(runtime);
     await buildDemoImage(runtime);
     this.kubeconfig = await this.#kubeconfig('admin', 'kubernetes-admin', ['system:masters']);
     for (const copy of [0, 1]) await this.#controllers(copy);

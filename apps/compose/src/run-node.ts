@@ -3,10 +3,11 @@ import { hostname, networkInterfaces } from 'node:os';
 import { retry, waitForLink } from '@wherry/basics';
 import { programPath } from '@wherry/bundle/program-path';
 import {
-  buildAppImages,
+  appImages,
   createKubeletLink,
   clusterPaths,
   buildDemoImage,
+  requireHostRuntime,
   type Service,
   Supervisor,
 } from '@wherry/wherry/for-compose';
@@ -41,8 +42,9 @@ export async function runNode(flags: readonly string[], signal: AbortSignal): Pr
   const docker = new Docker({ socketPath: socket });
   await waitForEngine(docker, signal);
   // Each node builds the images itself, because no registry is available, and before the kubelet starts pods.
-  const images = buildAppImages(`unix://${socket}`, clusterPaths(), 'shared');
-  await buildDemoImage(await images.base());
+  const endpoint = `unix://${socket}`;
+  await buildDemoImage(await requireHostRuntime(endpoint));
+  const images = appImages(endpoint, clusterPaths(), 'shared', 'included');
   for (const problem of await images.all()) process.stderr.write(`${problem}\n`);
   services.push(daemonService('kubelet', [`--node-ip=${address}`, ...flags]), daemonService('kube-proxy', []));
   supervisor.wake();

@@ -242,6 +242,10 @@ export const kubeletFlags = {
     'Use the seccomp profile RuntimeDefault instead of Unconfined for containers that specify none',
     false,
   ),
+  mountNodejs: booleanFlag(
+    "Mount the kubelet's Node.js read-only into containers whose image has the label io.wherry.mount-nodejs=true",
+    false,
+  ),
   allowedUnsafeSysctls: listFlag('Unsafe sysctls or sysctl patterns (ending in *) that pods may set', []),
   nodeLabels: mapFlag('Labels to add when registering the node (key=value)'),
   registerNode: booleanFlag('Register the node with the apiserver', true),

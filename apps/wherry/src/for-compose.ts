@@ -1,5 +1,5 @@
 // The steps of `wherry init` that apps/compose runs in containers.
-export { buildAppImages } from './add-ons/images/app-images.ts';
+export { appImages } from './add-ons/images/app-images.ts';
 export { buildDemoImage } from './add-ons/images/demo.ts';
 export { keepAddOnsCurrent } from './add-ons/keep-add-ons-current.ts';
 export { ensureBootstrapObjects } from './certs/bootstrap/bootstrap-objects.ts';
@@ -11,3 +11,4 @@ export { clusterPaths } from './host/paths.ts';
 export { hasEnded } from './host/processes/proc.ts';
 export { type Service, Supervisor } from './daemons/supervisor/supervisor.ts';
 export { runWherry } from './host/processes/processes.ts';
+export { requireHostRuntime } from './runtimes/open-runtime.ts';

@@ -81,7 +81,13 @@ test('a second "up" keeps the number of DNS servers, and replaces none of their 
 test('the image of an add-on contains the licenses of its code', async () => {
   const list = `for (const name of fs.readdirSync('/licenses')) console.log(name)`;
   const files = await ok(kubectl, [...system, 'exec', 'deployment/cluster-dns', '--', 'node', '-e', list]);
-  expect(files.trim().split('\n')).toEqual(['LICENSE', 'LICENSE.node', 'THIRD-PARTY-NOTICES']);
+  expect(files.trim().split('\n')).toEqual(['LICENSE', 'THIRD-PARTY-NOTICES']);
+});
+
+test('an add-on runs the Node.js file of its host, from a read-only mount', async () => {
+  const print = `fs.readFileSync('/proc/self/mountinfo', 'utf8')`;
+  const mounts = await ok(kubectl, [...system, 'exec', 'deployment/cluster-dns', '--', 'node', '-p', print]);
+  expect(mounts).toMatch(/ \/usr\/local\/bin\/node ro\b/);
 });
 
 test('an Ingress gets an address, and serves hosts and paths with the certificate of its Secret', async () => {

@@ -197,7 +197,6 @@ async function installAddOn(): Promise<void> {
         PATH: '/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin',
         NODE_EXTRA_CA_CERTS: '/var/run/secrets/kubernetes.io/serviceaccount/ca.crt',
       },
-      hasBase: true,
     });
     const labels = { app: 'network', host: host.name };
     const env = [

@@ -1,3 +1,4 @@
+import { mountNodejsLabel } from '@wherry/basics/nodejs-files';
 import type { Secret } from '@wherry/api';
 import { ownImageName } from '@wherry/api/pod-logic';
 import { nextBackOff, type BackOff } from '../pod/state/back-off.ts';
@@ -33,8 +34,8 @@ export class ImageManager {
   readonly #access: PullRecords;
   /** Delay before the next pull, by image name. It applies to all pods that use the image. */
   readonly #backOffs = new Map<string, BackOff>();
-  /** The user of each image, by image id. */
-  readonly #users = new Map<string, string>();
+  /** The settings of each image, by image id. */
+  readonly #settings = new Map<string, { user: string; lacksNodejs: boolean }>();
   /** Pulls in progress. Pods with the same credentials share them. */
   readonly #pulls = new Map<string, Promise<void>>();
 
@@ -70,8 +71,9 @@ export class ImageManager {
 
   async inspect(image: string): Promise<ImageStatus | undefined> {
     const found = await this.#service.status(image);
-    if (this.#users.size >= maxKnownImages) this.#users.clear();
-    if (found !== undefined) this.#users.set(found.id, found.user);
+    if (found === undefined) return undefined;
+    if (this.#settings.size >= maxKnownImages) this.#settings.clear();
+    this.#settings.set(found.id, { user: found.user, lacksNodejs: lacksNodejs(found) });
     return found;
   }
 
@@ -82,7 +84,12 @@ export class ImageManager {
 
   /** Returns the user that an image defines (`USER` in its Dockerfile). The result is cached. */
   async userOf(imageId: string): Promise<string | undefined> {
-    return this.#users.get(imageId) ?? (await this.inspect(imageId))?.user;
+    return this.#settings.get(imageId)?.user ?? (await this.inspect(imageId))?.user;
+  }
+
+  /** Reports whether an image asks for the kubelet's Node.js. The result is cached. */
+  async lacksNodejs(imageId: string): Promise<boolean> {
+    return this.#settings.get(imageId)?.lacksNodejs ?? lacksNodejs(await this.inspect(imageId));
   }
 
   /**
@@ -142,4 +149,8 @@ function hidePassword(message: string, credentials: RegistryCredentials | undefi
   const { username, password } = credentials;
   const hidden = message.replaceAll(Buffer.from(`${username}:${password}`).toString('base64'), '[redacted]');
   return password.length < minHiddenLength ? hidden : hidden.replaceAll(password, '[redacted]');
+}
+
+function lacksNodejs(image: ImageStatus | undefined): boolean {
+  return image?.labels?.[mountNodejsLabel] === 'true';
 }

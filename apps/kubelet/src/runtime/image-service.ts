@@ -47,6 +47,7 @@ export interface Image {
 export interface ImageStatus extends Image {
   /** The default user as USER or USER:GROUP; '' for root. */
   readonly user: string;
+  readonly labels?: Readonly<Record<string, string>> | undefined;
   /** Digests of the uncompressed layers, lowest layer first. */
   readonly layers: readonly string[];
 }

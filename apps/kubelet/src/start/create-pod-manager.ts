@@ -88,6 +88,7 @@ export async function createPodManager(
     cgroups: await openCgroupTree({ flags: options, log }, local, recorder, () => manager.activePods),
     images,
     credentialProviders: await openCredentialProviders(options),
+    mountsNodejs: options.mountNodejs,
     maxRestartDelayMs: options.maxContainerRestartPeriod,
     volumes: new VolumeManager(options.rootDir, (...result) => metrics.volumeMounted(...result), [csi], log),
     metrics,

@@ -25,6 +25,7 @@ export interface KubeletComponents extends StatsSources {
   readonly imageService: ImageService;
   readonly images: ImageManager;
   readonly credentialProviders: readonly CredentialProvider[];
+  readonly mountsNodejs: boolean;
   readonly maxRestartDelayMs: number;
   readonly objects: ConfigObjectManager;
   readonly tokens: ServiceAccountTokens;

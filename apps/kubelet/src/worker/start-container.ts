@@ -7,6 +7,7 @@ import { readEnvFiles } from '../env/env-file.ts';
 import type { FieldContext } from '../env/field-ref.ts';
 import { serviceEnv } from '../env/service-env.ts';
 import { recordContainerEvent, recordPodEvent } from '../events.ts';
+import { nodejsMounts } from '../images/nodejs-mounts.ts';
 import type { PodAction } from '../pod/plan/action.ts';
 import { determineContainerUser } from '../pod/settings/container-user.ts';
 import { podNames } from '../pod/settings/hostname.ts';
@@ -15,7 +16,7 @@ import { nextBackOff } from '../pod/state/back-off.ts';
 import { findLastRuns } from '../pod/state/lost-containers.ts';
 import { newestInstance, type ObservedPod } from '../pod/state/observed-pod.ts';
 import { allContainers, ephemeralContainers, isHostNetwork, formatPodName } from '../pod/state/pod-properties.ts';
-import type { ContainerConfig } from '../runtime/container-config.ts';
+import type { ContainerConfig, ContainerMount } from '../runtime/container-config.ts';
 import { DeviceError, isConnectionError, MountError } from '../runtime/runtime-error.ts';
 import { TooLargeError } from '../size-budget.ts';
 import { SizeLimitError } from '../volumes/disk/size-limit.ts';
@@ -180,12 +181,7 @@ async function createAndStart(
     ...(await volumes.mounts(pod, container, paths, env, images)),
     { source: messageFile, target: container.terminationMessagePath ?? '/dev/termination-log', ...ownFile },
   ];
-  for (const [source, target] of [
-    [dirs.hosts, '/etc/hosts'],
-    [dirs.resolvConf, '/etc/resolv.conf'],
-  ] as const) {
-    if (!mounts.some((mount) => mount.target === target)) mounts.push({ source, target, ...ownFile });
-  }
+  mounts.push(...(await nodeMounts(worker, pod, imageId, mounts)));
   const sandboxId = await sandbox.id;
   await restorePodFiles(worker, pod, await sandbox.ips);
   const config = await withPluginDevices(worker, {
@@ -218,6 +214,22 @@ async function createAndStart(
   if (worker.history.hasCgroupSettings !== true) await setPodCgroup(worker, pod, sandbox.cgroupParent);
   await startCreated(worker, pod, container, sandboxId, id);
   runPostStart(worker, pod, container, id, context.podIps[0] ?? '');
+}
+
+/** Returns the files that the node adds to a container, unless its other mounts replace them. */
+async function nodeMounts(
+  { parts }: PodHandle,
+  pod: Pod,
+  imageId: string,
+  others: readonly ContainerMount[],
+): Promise<ContainerMount[]> {
+  const { hosts, resolvConf } = parts.volumes.dirs(pod);
+  const files = [
+    { source: hosts, target: '/etc/hosts', ...ownFile },
+    { source: resolvConf, target: '/etc/resolv.conf', ...ownFile },
+  ].filter(({ target }) => !others.some((mount) => mount.target === target));
+  const getsNodejs = parts.mountsNodejs && (await parts.images.lacksNodejs(imageId));
+  return getsNodejs ? [...files, ...(await nodejsMounts(others))] : files;
 }
 
 /** Creates the empty file into which a container can write its termination message. */

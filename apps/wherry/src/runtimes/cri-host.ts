@@ -1,18 +1,14 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import { builtInConfigurationFile, usualConfigurationFolder } from '@wherry/cni';
 import {
   connectCri,
   type Cri,
   ignoreNotFound,
   inspectImage,
-  type Layer,
   loadImages,
-  type NewImage,
   qualifiedName,
   readCriProperties,
-  toLayer,
   writeImageArchive,
 } from '@wherry/cri';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -21,7 +17,6 @@ import {
   clusterLabels,
   contentLabel,
   type HostRuntime,
-  type ImageRecipe,
   imagesKept,
   wherryLabel,
   removePodLogs,
@@ -32,40 +27,14 @@ const timeoutMs = 120_000;
 /** The connection is never closed. While it is idle, it does not keep the process alive. */
 export function criHost(endpoint: string): HostRuntime {
   const cri = connectCri(endpoint, timeoutMs);
-  const contentOf = async (image: string): Promise<string | undefined> =>
-    (await inspectImage(cri, image))?.configuration.Labels?.[contentLabel];
-  const build = imageBuilder(cri);
   return {
-    contentOf,
-    async ensureImage(image) {
-      const contents = await Promise.all(image.names.map(contentOf));
-      if (contents.some((content) => content !== image.configuration.Labels[contentLabel])) await build(image);
+    contentOf: async (image) => (await inspectImage(cri, image))?.configuration.Labels?.[contentLabel],
+    async loadImages(images) {
+      const qualified = images.map((image) => ({ ...image, names: image.names.map(qualifiedName) }));
+      await loadImages(cri, writeImageArchive(qualified));
     },
     removeContainers: (paths) => removeContainers(cri, paths),
     removeImages: () => removeImages(cri),
-  };
-}
-
-/** Each archive must contain the large layer with Node.js. So images that wait for their turn share one archive. */
-function imageBuilder(cri: Cri): (image: ImageRecipe) => Promise<void> {
-  const layers = new Map<string, Promise<Layer>>();
-  const layerOf = (image: ImageRecipe): Promise<Layer> => {
-    const layer = layers.get(image.names[0]) ?? image.files().then(buffer).then(toLayer);
-    layers.set(image.names[0], layer);
-    return layer;
-  };
-  const describe = async (image: ImageRecipe): Promise<NewImage> => ({
-    names: image.names.map(qualifiedName),
-    configuration: image.configuration,
-    layers: await Promise.all([image.base ?? [], image].flat().map(layerOf)),
-  });
-  const waiting: ImageRecipe[] = [];
-  let last: Promise<unknown> = Promise.resolve();
-  const loadWaiting = async (): Promise<unknown> =>
-    loadImages(cri, writeImageArchive(await Promise.all(waiting.splice(0).map(describe))));
-  return async (image) => {
-    if (waiting.push(image) === 1) last = Promise.allSettled([last, describe(image)]).then(loadWaiting);
-    await last;
   };
 }
 

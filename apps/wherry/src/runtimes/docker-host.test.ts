@@ -35,6 +35,13 @@ test('the links to the logs of containers are removed, and the folders unless ot
   expect(readdirSync(join(home, 'log'), { recursive: true })).toEqual(['containers', 'containers/foreign.log']);
 });
 
+test('a failure that Docker reports during a load is an error', async () => {
+  const followProgress = (_: unknown, done: (error: null, lines: object[]) => void) =>
+    done(null, [{ error: 'no space left on device' }]);
+  const engine = { loadImage: async () => undefined, modem: { followProgress } };
+  await expect(dockerHost(engine as unknown as Docker).loadImages([])).rejects.toThrow('not loaded: no space left');
+});
+
 test('only the containers of the given home folder are removed', async () => {
   const removed: string[] = [];
   const engine = {

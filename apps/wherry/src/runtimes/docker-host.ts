@@ -1,5 +1,5 @@
-import { randomBytes } from 'node:crypto';
 import { retry } from '@wherry/basics';
+import { type NewImage, writeImageArchive } from '@wherry/cri/write-archive';
 import type Docker from 'dockerode';
 import type { ClusterPaths } from '../host/paths.ts';
 import { startTimeOf } from '../host/processes/proc.ts';
@@ -7,7 +7,6 @@ import {
   clusterLabels,
   contentLabel,
   type HostRuntime,
-  type ImageRecipe,
   imagesKept,
   wherryLabel,
   removePodLogs,
@@ -15,13 +14,13 @@ import {
 
 const removalTimeoutMs = 30_000;
 const builtByWherry = { all: true, filters: { label: [`${wherryLabel}=true`] } };
-/** The beginning of the names of all containers that only build an image. */
+/** The beginning of the names of the containers in which version 0.3.0 and older build images. */
 const buildContainer = 'wherry-build-';
 
 export function dockerHost(docker: Docker): HostRuntime {
   return {
     contentOf: (image) => contentOf(docker, image),
-    ensureImage: (image) => ensureImage(docker, image),
+    loadImages: (images) => loadImages(docker, images),
     removeContainers: (paths) => removeContainers(docker, paths),
     removeImages: () => removeImages(docker),
   };
@@ -45,42 +44,16 @@ async function contentOf(docker: Docker, image: string): Promise<string | undefi
   }
 }
 
-async function ensureImage(docker: Docker, image: ImageRecipe): Promise<void> {
-  const [name, ...aliases] = image.names;
-  if ((await contentOf(docker, name)) !== image.configuration.Labels[contentLabel]) await buildImage(docker, image);
-  for (const alias of aliases) await docker.getImage(name).tag(splitName(alias));
-}
-
-async function buildImage(docker: Docker, image: ImageRecipe): Promise<void> {
-  const { Env, WorkingDir, Entrypoint, Labels } = image.configuration;
-  const changes = [
-    ...Env.map((variable) => `ENV ${variable.replace(/=(.*)/, '="$1"')}`),
-    ...(WorkingDir === undefined ? [] : [`WORKDIR ${WorkingDir}`]),
-    `ENTRYPOINT ${JSON.stringify(Entrypoint)}`,
-    ...Object.entries(Labels).map(([name, value]) => `LABEL ${name}=${value}`),
-  ];
-  const made = splitName(image.names[0]);
-  if (image.base === undefined) {
-    const answer = await docker.importImage(await image.files(), { ...made, changes });
-    await new Promise((resolve, reject) => {
-      docker.modem.followProgress(answer, (error, lines) => (error ? reject(error) : resolve(lines)));
-    });
-    return;
-  }
-  // A new layer needs a container, which never runs.
-  const name = `${buildContainerPrefix(process.pid)}${randomBytes(4).toString('hex')}`;
-  const container = await docker.createContainer({ name, Image: image.base.names[0], NetworkDisabled: true });
-  try {
-    await container.putArchive(await image.files(), { path: '/' });
-    await container.commit({ ...made, changes: changes.join('\n') });
-  } finally {
-    await container.remove({ force: true });
-  }
-}
-
-function splitName(name: string): { repo: string; tag: string } {
-  const [repo, tag] = name.split(':') as [string, string];
-  return { repo, tag };
+async function loadImages(docker: Docker, images: readonly NewImage[]): Promise<void> {
+  const answer = await docker.loadImage(writeImageArchive(images), { quiet: true });
+  const messages = await new Promise<{ error?: string }[]>((resolve, reject) => {
+    docker.modem.followProgress(answer, (error, lines: { error?: string }[]) =>
+      error ? reject(error) : resolve(lines),
+    );
+  });
+  // Docker reports most failures, such as a full disk, after the status 200.
+  const failure = messages.find(({ error }) => error !== undefined);
+  if (failure !== undefined) throw new Error(`the images were not loaded: ${failure.error}`);
 }
 
 async function removeContainers(engine: Docker, paths: ClusterPaths): Promise<number> {

@@ -1,7 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join, dirname } from 'node:path';
-import type { Readable } from 'node:stream';
-import type { ImageConfiguration } from '@wherry/cri';
+import type { NewImage } from '@wherry/cri';
 import type { ClusterPaths } from '../host/paths.ts';
 
 export const wherryLabel = 'io.wherry';
@@ -17,22 +16,12 @@ export const contentLabel = 'io.wherry.content';
 export interface HostRuntime {
   /** Returns the hash of the content of an image, by its name or ID, or undefined if Wherry has not built it. */
   contentOf(image: string): Promise<string | undefined>;
-  /** Builds an image, unless all its names already have its content. The base image must have been built. */
-  ensureImage(image: ImageRecipe): Promise<void>;
+  /** Adds images, which take their names from any earlier images. */
+  loadImages(images: readonly NewImage[]): Promise<void>;
   /** Removes the containers of this cluster's kubelet, and returns their number. Those of other clusters are kept. */
   removeContainers(paths: ClusterPaths): Promise<number>;
   /** Removes the images that Wherry built, unless another cluster on this host has containers. Returns a report. */
   removeImages(): Promise<string>;
-}
-
-export interface ImageRecipe {
-  /** Names of the form `repository:tag`. */
-  readonly names: readonly [string, ...string[]];
-  /** The configuration has the label `contentLabel`. */
-  readonly configuration: ImageConfiguration & Required<Pick<ImageConfiguration, 'Env' | 'Entrypoint' | 'Labels'>>;
-  readonly base?: ImageRecipe | undefined;
-  /** Returns a tar archive with the files that the base image lacks. */
-  files(): Promise<Readable>;
 }
 
 /** Returns the labels of the containers of this cluster's kubelet. */

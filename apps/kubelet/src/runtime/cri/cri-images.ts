@@ -29,7 +29,7 @@ export class CriImages implements ImageService {
     const found = await converted(inspectImage(this.#cri, /^[a-f\d]{64}$/.test(name) ? name : withDefaultTag(name)));
     if (found === undefined) return undefined;
     const user = found.configuration.User ?? (found.username || (found.uid?.value.toString() ?? ''));
-    return { ...imageOf(found), user, layers: found.layers };
+    return { ...imageOf(found), user, labels: found.configuration.Labels, layers: found.layers };
   }
 
   async pull(name: string, login: RegistryLogin | undefined): Promise<void> {

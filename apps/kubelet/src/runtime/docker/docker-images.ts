@@ -36,7 +36,9 @@ export class DockerImages implements ImageService {
 
   async status(name: string): Promise<ImageStatus | undefined> {
     const info = await this.#docker.getImage(withDefaultTag(name)).inspect().catch(ignoreNotFound);
-    return info && { ...imageOf(info), user: info.Config?.User ?? '', layers: info.RootFS.Layers ?? [] };
+    if (info === undefined) return undefined;
+    const labels = info.Config?.Labels ?? undefined;
+    return { ...imageOf(info), user: info.Config?.User ?? '', labels, layers: info.RootFS.Layers ?? [] };
   }
 
   async pull(name: string, login: RegistryLogin | undefined): Promise<void> {

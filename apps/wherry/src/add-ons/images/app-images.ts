@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildInfo } from '@wherry/build-info';
@@ -14,11 +14,10 @@ import {
 } from '@wherry/bundle/program-path';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { daemonEnvironment } from '../../host/processes/processes.ts';
-import { allOf, runInBackground } from '../../host/progress.ts';
 import type { HostRuntime } from '../../runtimes/host-runtime.ts';
 import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
 import { appOfImage, recordImage, sharedTag } from './image-record.ts';
-import { ensureBaseImage, ensureNodeImage, licenseFolder } from './node-image.ts';
+import { ensureNodeImages, licenseFolder, type NodeImage, type NodejsSource } from './node-image.ts';
 
 /**
  * Text that is hashed together with an app to identify its image. Change it when other files of the images change, such
@@ -27,8 +26,6 @@ import { ensureBaseImage, ensureNodeImage, licenseFolder } from './node-image.ts
 const imageLayout = 'with licenses';
 
 export interface AppImages {
-  /** Waits for the base image, which contains only Node.js. Returns the runtime that has it. */
-  base(): Promise<HostRuntime>;
   /** Waits for the image of an app, such as `cluster-dns`. Returns its name. */
   of(app: string): Promise<string>;
   /** Waits for all images. Returns the errors of those that could not be built. */
@@ -36,93 +33,75 @@ export interface AppImages {
 }
 
 /**
- * Starts to build the images of all apps that run in pods, at the same time and in the background.
+ * Returns the images of all apps that run in pods. The first call of a method builds all of them.
  * @param tag `content` for a tag that changes with the app, so that its pods are replaced; `shared` for the tag in the
  *   manifests, which is the same on all hosts of a cluster
  */
-export function buildAppImages(endpoint: string, paths: ClusterPaths, tag: 'content' | 'shared'): AppImages {
-  const base = runInBackground(
-    requireHostRuntime(endpoint).then(async (runtime) => {
-      await ensureBaseImage(runtime);
-      return runtime;
-    }),
-  );
-  const programs = runInBackground(loadPrograms());
-  const build = async (app: string): Promise<string> => {
+export function appImages(
+  endpoint: string,
+  paths: ClusterPaths,
+  tag: 'content' | 'shared',
+  nodejs: NodejsSource,
+): AppImages {
+  const build = async (): Promise<string[]> => {
     // An add-on that is enabled later uses the name in its manifest, until the next `wherry up`.
-    const shared = `wherry/${app}:${sharedTag}`;
-    const built = await buildAppImage({ app, paths, aliases: [shared], base, programs });
+    const shared = podPrograms.map((app) => `wherry/${app}:${sharedTag}`);
+    const built = await buildAppImages(await requireHostRuntime(endpoint), shared, nodejs);
     if (tag === 'shared') return shared;
-    recordImage(paths, built);
+    for (const name of built) recordImage(paths, name);
     return built;
   };
-  const images = new Map(podPrograms.map((app) => [app, runInBackground(build(app))]));
+  let building: Promise<string[]> | undefined;
+  const names = (): Promise<string[]> => (building ??= build());
   return {
-    base,
     of: async (app) => {
-      const image = images.get(app);
+      const image = (await names()).find((name) => appOfImage(name) === app);
       if (image === undefined) throw new Error(`there is no program ${app}`);
-      return image();
+      return image;
     },
-    all: async () => {
-      const results = await Promise.allSettled([...images.values()].map((image) => image()));
-      return results.flatMap((result, index) =>
-        result.status === 'rejected' ? [`image of ${podPrograms[index]}: ${(result.reason as Error).message}`] : [],
-      );
-    },
+    all: () =>
+      names().then(
+        () => [],
+        (error: unknown) => [`images of add-ons: ${(error as Error).message}`],
+      ),
   };
 }
 
 /**
- * Builds images of apps under the names that pods use, even if the installed programs have changed since. The runtime
- * must have the base image.
+ * Builds images of apps under the names that pods use, even if the installed programs have changed since.
+ * @returns the further names whose tag is the hash of the content
  */
-export async function rebuildAppImages(
+export async function buildAppImages(
   runtime: HostRuntime,
-  paths: ClusterPaths,
   names: readonly string[],
-): Promise<void> {
-  const base = () => Promise.resolve(runtime);
-  const programs = runInBackground(loadPrograms());
-  const apps = podPrograms.map((app) => ({ app, aliases: names.filter((name) => appOfImage(name) === app) }));
-  await allOf(
-    apps.filter(({ aliases }) => aliases.length > 0).map((app) => buildAppImage({ ...app, paths, base, programs })),
-  );
+  nodejs: NodejsSource,
+): Promise<string[]> {
+  const programs = await loadPrograms();
+  const images = podPrograms.flatMap((app) => {
+    const aliases = names.filter((name) => appOfImage(name) === app);
+    return aliases.length === 0 ? [] : [{ ...describeImage(app, programs.get(app)!, nodejs), aliases }];
+  });
+  await ensureNodeImages(runtime, images, nodejs);
+  return images.map(({ name }) => name);
 }
 
-interface AppImage {
-  app: string;
-  paths: ClusterPaths;
-  aliases: readonly string[];
-  base(): Promise<HostRuntime>;
-  programs(): Promise<ReadonlyMap<string, BundledProgram>>;
-}
-
-/** Builds an image with Node.js, the bundled app, and the licenses of the code in it. */
-async function buildAppImage({ app, paths, aliases, base, programs }: AppImage): Promise<string> {
-  const { program, notices } = (await programs()).get(app)!;
+/** Describes an image with the bundled app, and the licenses of the code in it. */
+function describeImage(app: string, { program, notices }: BundledProgram, nodejs: NodejsSource): NodeImage {
   // The notices of a bundle are those of all programs. A change of another program must not replace this app's pods.
-  const hash = createHash('sha256').update(imageLayout).update(program).update(process.version);
+  const hash = createHash('sha256').update(imageLayout).update(nodejs).update(program).update(process.version);
   const content = hash.digest('hex').slice(0, 16);
-  const source = join(paths.run, `${app}.mjs`);
-  const noticesSource = join(paths.run, `${app}.notices`);
-  mkdirSync(paths.run, { recursive: true });
-  writeFileSync(source, program);
-  writeFileSync(noticesSource, notices);
   const license = ownLicense();
-  return await ensureNodeImage(await base(), {
+  return {
     name: `wherry/${app}:${content}`,
-    aliases,
     content,
-    script: { source, target: `/srv/${app}.mjs` },
+    script: { data: Buffer.from(program), target: `/srv/${app}.mjs` },
     files: [
-      { source: noticesSource, target: `${licenseFolder}/${licenseNoticesFile}` },
+      { data: Buffer.from(notices), target: `${licenseFolder}/${licenseNoticesFile}` },
       ...(license === undefined ? [] : [{ source: license, target: `${licenseFolder}/LICENSE` }]),
     ],
     programs: [],
     env: daemonEnvironment([]),
-    hasBase: true,
-  });
+  };
 }
 
 async function loadPrograms(): Promise<ReadonlyMap<string, BundledProgram>> {

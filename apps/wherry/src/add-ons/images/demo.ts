@@ -9,7 +9,7 @@ import { runWherry } from '../../host/processes/processes.ts';
 import type { HostRuntime } from '../../runtimes/host-runtime.ts';
 import { waitForWorkloads } from '../workload-status.ts';
 import { demoImage } from './image-record.ts';
-import { ensureNodeImage } from './node-image.ts';
+import { ensureNodeImage, type NodejsSource } from './node-image.ts';
 
 const server = deployFilePath('demo/server.mjs');
 /** Programs in the demo image for users who open a shell in a container. */
@@ -18,17 +18,12 @@ const namespace = 'default';
 const startTimeoutMs = 120_000;
 const curlTimeoutMs = 30_000;
 
-/** Builds the demo image from programs of this host. The runtime must have the base image. */
-export async function buildDemoImage(runtime: HostRuntime): Promise<string> {
-  const content = createHash('sha256').update(readFileSync(server)).update(process.version).digest('hex').slice(0, 16);
-  return ensureNodeImage(runtime, {
-    name: demoImage,
-    content,
-    script: { source: server, target: '/srv/server.mjs' },
-    programs,
-    workingDir: '/srv',
-    hasBase: true,
-  });
+/** Builds the demo image from programs of this host. By default, it also works with `docker run` and on other hosts. */
+export async function buildDemoImage(runtime: HostRuntime, nodejs: NodejsSource = 'included'): Promise<string> {
+  const hash = createHash('sha256').update(nodejs).update(readFileSync(server)).update(process.version);
+  const content = hash.digest('hex').slice(0, 16);
+  const script = { source: server, target: '/srv/server.mjs' };
+  return ensureNodeImage(runtime, { name: demoImage, content, script, programs, workingDir: '/srv' }, nodejs);
 }
 
 /** Deploys the demo, and waits until its pods are ready. */

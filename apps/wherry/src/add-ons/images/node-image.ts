@@ -1,23 +1,19 @@
-import { spawn } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { PassThrough, type Readable } from 'node:stream';
-import { runProgram } from '@wherry/basics';
+import { existsSync, statSync } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
+import { type HostFile, librariesOf, mountNodejsLabel, nodejsFiles } from '@wherry/basics/nodejs-files';
+import { type Layer, type NewImage, toLayer } from '@wherry/cri/write-archive';
+import { pack } from 'tar-stream';
 import { findOnPath } from '../../host/packages.ts';
-import { contentLabel, type HostRuntime, type ImageRecipe, wherryLabel } from '../../runtimes/host-runtime.ts';
+import { contentLabel, type HostRuntime, wherryLabel } from '../../runtimes/host-runtime.ts';
 
-/** Path of the Node.js binary in all images. */
-const nodeInImage = '/usr/local/bin/node';
 /** Folder for licenses and notices in all images. */
 export const licenseFolder = '/licenses';
 
-interface ImageFile {
-  /** Path on this host. */
-  source: string;
-  /** Path in the image. */
-  target: string;
-}
+/** Whether the kubelet mounts its own Node.js into the containers of an image, or the image includes a copy. */
+export type NodejsSource = 'mounted' | 'included';
+
+type ImageFile = HostFile | { readonly data: Buffer; readonly target: string };
 
 export interface NodeImage {
   /** Name of the image, as `repository:tag`. */
@@ -26,8 +22,8 @@ export interface NodeImage {
   aliases?: readonly string[];
   /** Hash of the image's content. An existing image with the same name and hash is used again. */
   content: string;
-  /** Script that the image runs. Without a script, it runs Node.js. */
-  script?: ImageFile;
+  /** Script that the image runs. */
+  script: ImageFile;
   /** Additional files. */
   files?: readonly ImageFile[];
   /** Names of programs to copy from this host. */
@@ -35,74 +31,80 @@ export interface NodeImage {
   /** Variables in addition to PATH. */
   env?: Readonly<Record<string, string>>;
   workingDir?: string;
-  /** Whether the image is built on the one of ensureBaseImage(), which saves more than a second. That one must exist. */
-  hasBase?: boolean | undefined;
 }
 
-/**
- * Builds the image that contains only Node.js. The images of all apps have it as their base, so that they share a
- * layer.
- */
-export function ensureBaseImage(runtime: HostRuntime): Promise<string> {
-  return ensureNodeImage(runtime, baseImage());
+/** Chooses the images for a kubelet with these arguments. */
+export function chooseNodejsSource(kubeletArgs: readonly string[], program = process.execPath): NodejsSource {
+  // SELinux does not let containers run the programs of the host.
+  if (!kubeletArgs.includes('--mount-nodejs=true') || existsSync('/sys/fs/selinux/enforce')) return 'included';
+  const canOthersRun = (statSync(program).mode & 0o005) === 0o005;
+  return canOthersRun ? 'mounted' : 'included';
 }
 
-/** Builds an image from the Node.js binary, its libraries and some programs of this host. No registry is needed. */
-export async function ensureNodeImage(runtime: HostRuntime, image: NodeImage): Promise<string> {
-  await runtime.ensureImage(recipeOf(image));
+/** Builds an image that runs a script with the Node.js of this host. No registry is needed. */
+export async function ensureNodeImage(
+  runtime: HostRuntime,
+  image: NodeImage,
+  nodejs: NodejsSource = 'included',
+): Promise<string> {
+  await ensureNodeImages(runtime, [image], nodejs);
   return image.name;
 }
 
-function baseImage(): NodeImage {
-  const license = nodeLicense();
-  const content = createHash('sha256').update(`base ${process.version} ${process.arch}`).digest('hex').slice(0, 16);
-  return {
-    name: `wherry/node:${content}`,
-    content,
-    files: license === undefined ? [] : [{ source: license, target: `${licenseFolder}/LICENSE.node` }],
-    programs: [],
-  };
+/** Builds the images that the runtime lacks, and loads them as one archive. They share the layer with Node.js. */
+export async function ensureNodeImages(
+  runtime: HostRuntime,
+  images: readonly NodeImage[],
+  nodejs: NodejsSource,
+): Promise<void> {
+  const missing: NodeImage[] = [];
+  for (const image of images) {
+    const contents = await Promise.all(namesOf(image).map((name) => runtime.contentOf(name)));
+    if (contents.some((content) => content !== image.content)) missing.push(image);
+  }
+  if (missing.length === 0) return;
+  const base = nodejs === 'included' ? await layerOf([...(await nodejsFiles()), ...nodeLicense()]) : undefined;
+  await runtime.loadImages(await Promise.all(missing.map((image) => buildImage(image, base))));
+}
+
+function namesOf({ name, aliases = [] }: NodeImage): string[] {
+  return [...new Set([name, ...aliases])];
 }
 
 /** Returns the license file of the Node.js binary that runs this process. Its location depends on the installation. */
-function nodeLicense(): string | undefined {
+function nodeLicense(): HostFile[] {
   const folder = dirname(dirname(process.execPath));
   const places = [join(folder, 'LICENSE.node'), join(folder, 'LICENSE'), '/usr/share/doc/nodejs/copyright'];
-  return places.find((path) => existsSync(path));
+  const source = places.find((path) => existsSync(path));
+  return source === undefined ? [] : [{ source, target: `${licenseFolder}/LICENSE.node` }];
 }
 
-function recipeOf(image: NodeImage): ImageRecipe {
-  const { name, aliases = [], content, script, env } = image;
+async function buildImage(image: NodeImage, base: Layer | undefined): Promise<NewImage> {
+  const { content, script, files = [], env } = image;
+  const programs = image.programs.flatMap((program) => findOnPath(program) ?? []);
+  const libraries = new Set((await Promise.all(programs.map(librariesOf))).flat());
+  const copies = [...programs, ...libraries].map((path) => ({ source: path, target: path }));
+  const layer = await layerOf([script, ...files, ...copies]);
   return {
-    names: [...new Set([name, ...aliases])] as [string, ...string[]],
-    base: image.hasBase === true ? recipeOf(baseImage()) : undefined,
+    names: namesOf(image),
     configuration: {
       Env: Object.entries({ PATH: '/usr/local/bin:/usr/bin:/bin', ...env }).map(([key, value]) => `${key}=${value}`),
       WorkingDir: image.workingDir,
-      Entrypoint: ['node', ...(script === undefined ? [] : [script.target])],
-      Labels: { [wherryLabel]: 'true', [contentLabel]: content },
+      Entrypoint: ['node', script.target],
+      Labels: { [wherryLabel]: 'true', [contentLabel]: content, [mountNodejsLabel]: String(base === undefined) },
     },
-    files: () => archiveOf(image),
+    layers: base === undefined ? [layer] : [base, layer],
   };
 }
 
-async function archiveOf(image: NodeImage): Promise<Readable> {
-  const ownFiles = [image.script ?? [], image.files ?? []].flat();
-  const node = image.hasBase === true ? [] : [process.execPath];
-  const files = [...node, ...image.programs.flatMap((program) => findOnPath(program) ?? [])];
-  const libraries = new Set((await Promise.all(files.map(librariesOf))).flat());
-  const renames = [{ source: process.execPath, target: nodeInImage }, ...ownFiles];
-  const transforms = [...renames.map(({ source, target }) => `s,^${source}$,${target},`), 's,^/,,'];
-  const flags = ['--create', '--dereference', '--absolute-names', '--owner=0', '--group=0'];
-  const contents = [...ownFiles.map(({ source }) => source), ...files, ...libraries];
-  const tar = spawn('tar', [...flags, ...transforms.map((rename) => `--transform=${rename}`), ...contents], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  // Node.js would discard the output if tar ends before the caller reads it.
-  return tar.stdout.pipe(new PassThrough());
-}
-
-async function librariesOf(program: string): Promise<string[]> {
-  const stdout = await runProgram('sh', ['-c', `ldd "$0" || true`, program]);
-  return [...stdout.matchAll(/(?:=> )?(\/\S+) \(0x/g)].map((match) => match[1]!);
+/** All users can read the files of the layer. Their time is fixed, so that equal files give equal digests. */
+async function layerOf(files: readonly ImageFile[]): Promise<Layer> {
+  const archive = pack();
+  for (const file of files) {
+    const isProgram = 'source' in file && ((await stat(file.source)).mode & 0o100) !== 0;
+    const header = { name: relative('/', file.target), mode: isProgram ? 0o755 : 0o644, mtime: new Date(0) };
+    archive.entry(header, 'source' in file ? await readFile(file.source) : file.data);
+  }
+  archive.finalize();
+  return toLayer(Buffer.concat(await Array.fromAsync(archive as AsyncIterable<Buffer>)));
 }

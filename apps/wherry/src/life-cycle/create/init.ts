@@ -110,7 +110,7 @@ export async function startFirstControlPlane(paths: ClusterPaths, host: Host, st
   const { token, ttlMs, description, certificateKey, configuration } = start;
   const progress = new Progress();
   await applyRegistries(progress, paths, host.runtimeEndpoint);
-  const context = beginSetup(paths, host, progress);
+  const context = await beginSetup(paths, host, progress);
   const apiservers = [joinHostPort(host.nodeIp, apiPort)];
   await prepareControlPlane(context, apiservers);
   await startApiservers(context);

@@ -66,7 +66,7 @@ export async function join(options: JoinOptions): Promise<string> {
   if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(runtimeEndpoint));
   writeHost(paths, host);
   await applyRegistries(progress, paths, runtimeEndpoint);
-  const context = beginSetup(paths, host, progress);
+  const context = await beginSetup(paths, host, progress);
   await writePublicFile(joinPath(paths.pki, 'ca.crt'), caPem);
   const isControlPlane = role === 'control-plane';
   const joined = isControlPlane ? await joinControlPlane(context, servers) : context;

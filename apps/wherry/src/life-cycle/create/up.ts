@@ -35,6 +35,7 @@ import { playHint, requireRootOnLinux } from '../../host/requirements.ts';
 import { countControlPlanes } from '../../host/store-folders.ts';
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
 import { chooseUpRuntime, ensurePrograms, ensureRuntime, runtimeTitle } from '../../runtimes/ensure-runtime.ts';
+import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
 import { unusedDirectoryWarning } from '../../store/backups/schedule.ts';
 import { describeStoreStatus } from '../../store/join-store.ts';
 import { requireStore } from '../../store/missing-store.ts';
@@ -111,7 +112,7 @@ export async function up(options: UpOptions): Promise<void> {
   const hasOtherNames = existingCount > 0 && needsOtherNames(host, current.cluster);
   const mustRestart = ({ app }: Component): boolean =>
     options.renew === true || (app === 'apiserver' ? hasOtherNames : isExpanding);
-  const context = { ...beginSetup(paths, host, progress), mustRestart };
+  const context = { ...(await beginSetup(paths, host, progress)), mustRestart };
   // A new cluster had no folder for the lock, which keeps the supervisor from repairing what is not set up yet.
   using _firstLock = isHostLocked(paths) ? undefined : await lockHost(paths);
   // The ranges belong to the data of the store, so they are recorded before it exists.
@@ -122,8 +123,8 @@ export async function up(options: UpOptions): Promise<void> {
   await context.daemons.replaceSupervisor({ always: true });
   // Only now can the files of an older version become host.json: see `updateHost`.
   if (before?.complete && runningSupervisor(paths) === undefined) writeHost(paths, { ...host, ...settingsOf(before) });
+  const demoImageBuilt = options.demo ? runInBackground(requireHostRuntime(runtime).then(buildDemoImage)) : undefined;
   await startApiservers(context);
-  const demoImageBuilt = options.demo ? runInBackground(context.images.base().then(buildDemoImage)) : undefined;
   await startDaemons(context, ['controller-manager', 'scheduler', 'kubelet', 'kube-proxy']);
   // Settings with which a daemon does not start are not used again.
   updateHost(paths, host);

@@ -5,7 +5,7 @@ import { secrets } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
 import { sharedFiles } from '@wherry/pki/cluster-keys';
 import { buildDemoImage } from '../../add-ons/images/demo.ts';
-import { ensureBaseImage } from '../../add-ons/images/node-image.ts';
+import { chooseNodejsSource } from '../../add-ons/images/node-image.ts';
 import { caCertHash } from '../../certs/bootstrap/ca-cert-hash.ts';
 import { waitForSignature } from '../../certs/bootstrap/cluster-info.ts';
 import {
@@ -19,7 +19,8 @@ import {
 import { apiPort, configurationVersion } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { controlPlaneLabel } from '../../config/host.ts';
-import { readHost } from '../../host/host.ts';
+import { hostDaemon } from '../../daemons/host-daemons.ts';
+import { readHost, singleHost } from '../../host/host.ts';
 import { allOf, type Progress, runInBackground } from '../../host/progress.ts';
 import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
 import { hostAdminClient, readCaCertificate } from '../steps/start-control-plane.ts';
@@ -49,8 +50,7 @@ export async function joinNodes(
   };
   const isNew = cluster.record.nodes.every(({ hasJoined }) => !hasJoined);
   const [first, others] = isNew ? [records[0], records.slice(1)] : [undefined, records];
-  // The largest image of the other nodes is built while the first one starts.
-  const images = runInBackground(allOf(others.map((record) => buildImages(cluster.node(record)))));
+  const images = runInBackground(allOf(records.map((record) => buildDemoOn(cluster, cluster.node(record)))));
   if (first !== undefined) {
     const work = (): Promise<void> => setUp(first, (node) => initNode(cluster, node));
     await progress.step(`control plane ${cluster.node(first).name}`, work);
@@ -80,9 +80,7 @@ async function initNode(cluster: NamedCluster, node: LocalNode): Promise<string[
   // As with `up` on one host, there are scheduled backups only on request.
   if (cluster.record.settings.cluster.backup === undefined) flags.push('--backup-interval=0');
   const documents = [cluster.record.settings.cluster, hostConfiguration(cluster, 'InitConfiguration')];
-  const warnings = await runSetup(cluster, node, ['init', ...flags, `--token-ttl=${tokenTtlMs / 1000}s`], documents);
-  await buildImages(node);
-  return warnings;
+  return await runSetup(cluster, node, ['init', ...flags, `--token-ttl=${tokenTtlMs / 1000}s`], documents);
 }
 
 /** Runs `join` with a new token. On a worker that has joined already, this replaces expired certificates. */
@@ -133,10 +131,9 @@ function addressesOf({ record, fabric }: NamedCluster, { number }: LocalNode): s
   return familiesOf(record.settings.cluster.networking).map((family) => fabric.address(number, family));
 }
 
-async function buildImages({ engineEndpoint }: LocalNode): Promise<void> {
-  const runtime = await requireHostRuntime(engineEndpoint);
-  await ensureBaseImage(runtime);
-  await buildDemoImage(runtime);
+async function buildDemoOn({ record }: NamedCluster, { paths, address, engineEndpoint }: LocalNode): Promise<void> {
+  const kubelet = hostDaemon(paths, singleHost(1, record.settings, address), 'kubelet');
+  await buildDemoImage(await requireHostRuntime(engineEndpoint), chooseNodejsSource(kubelet.args));
 }
 
 /** All nodes share one machine, so a taint would protect no control plane. */

@@ -151,7 +151,7 @@ export async function replaceMember(paths: ClusterPaths, before: Host, address: 
   await progress.step('old member', async () => (await leaveStore(access, leavingMember(before))).done);
   await stopControllers(paths, before);
   await retireStores(paths, before, 'recover');
-  const setup = beginSetup(paths, { ...before, store: undefined, replacedStore: undefined }, progress);
+  const setup = await beginSetup(paths, { ...before, store: undefined, replacedStore: undefined }, progress);
   const context = await joinControlPlane(setup, [httpsUrl(address, apiPort)]);
   const { host } = context;
   await using admin = hostAdminClient(paths);

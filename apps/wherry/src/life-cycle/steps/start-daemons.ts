@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { RestClient } from '@wherry/client';
 import { addOns } from '../../add-ons/add-on-list.ts';
-import { type AppImages, buildAppImages } from '../../add-ons/images/app-images.ts';
+import { type AppImages, appImages } from '../../add-ons/images/app-images.ts';
+import { chooseNodejsSource } from '../../add-ons/images/node-image.ts';
 import { type AddOnResult, keepAddOnsCurrent } from '../../add-ons/keep-add-ons-current.ts';
 import { checkReplacements } from '../../checks/check-restart.ts';
 import { warningTexts } from '../../checks/host-checks.ts';
@@ -12,7 +13,7 @@ import { familiesOf } from '../../config/cluster-ranges.ts';
 import type { DaemonName } from '../../config/extra-args.ts';
 import type { Host, Component } from '../../config/host.ts';
 import { setupOf } from '../../config/setup.ts';
-import { hostDaemons } from '../../daemons/host-daemons.ts';
+import { hostDaemon, hostDaemons } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { type DaemonManager, alreadyRunning } from '../../daemons/managers/daemon-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
@@ -35,7 +36,7 @@ export interface DaemonContext {
 
 /** Context that the steps of `up`, `init`, `join` and `upgrade` share. */
 export interface SetupContext extends DaemonContext {
-  /** Images of the add-ons. They are built in the background, because they are needed only after the node is ready. */
+  /** Images of the add-ons. Ask for them only after the kubelet has its current flags. */
   images: AppImages;
 }
 
@@ -43,15 +44,20 @@ export interface SetupContext extends DaemonContext {
  * Creates the folders of the cluster and the link /var/lib/kubelet, saves the kernel settings for `down` and `reset`, and
  * starts to build images.
  */
-export function beginSetup(paths: ClusterPaths, host: Host, progress: Progress): SetupContext {
+export async function beginSetup(paths: ClusterPaths, host: Host, progress: Progress): Promise<SetupContext> {
   for (const folder of [paths.state, paths.config, paths.run, paths.log]) mkdirSync(folder, { recursive: true });
   // The `down` of version 0.2.0 leaves this folder, which would make the host seem to be one of `up`.
   if (setupOf(host).hasServices) rmSync(upServiceFolder(paths), { recursive: true, force: true });
   createKubeletLink(paths);
   for (const warning of warningTexts([checkKubeletLink(paths, true)])) progress.warn(warning);
   saveSysctls(paths, familiesOf(host.cluster.networking));
-  const images = buildAppImages(host.runtimeEndpoint, paths, setupOf(host).imageTags);
-  return { paths, host, daemons: chooseDaemonManager(paths, host), images, progress };
+  const daemons = chooseDaemonManager(paths, host);
+  const nodejs = chooseNodejsSource(hostDaemon(paths, host, 'kubelet').args);
+  const images = appImages(host.runtimeEndpoint, paths, setupOf(host).imageTags, nodejs);
+  // An earlier kubelet that does not mount Node.js needs its images until it is replaced.
+  const [kubelet] = await daemons.list(['kubelet']);
+  if (kubelet === undefined || chooseNodejsSource(kubelet.command) === nodejs) void images.all();
+  return { paths, host, daemons, images, progress };
 }
 
 /** Checks the running daemons that `runDaemon` would restart. @throws {CliError} if one would not start again */

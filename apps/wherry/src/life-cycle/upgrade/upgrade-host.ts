@@ -24,6 +24,7 @@ import { apiRemedy, findApiProblem, openHostClient } from '../../host/kubeconfig
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { gatherRuntime } from '../../runtimes/engine-facts.ts';
+import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
 import { unusedDirectoryWarning } from '../../store/backups/schedule.ts';
 import { checkStore } from '../../store/check-store.ts';
 import { lostMajorityProblem, quorumProblem } from '../../store/majority.ts';
@@ -81,7 +82,7 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
     return announcement;
   });
   // In a checkout, the command lines stay the same although the code has changed.
-  const context = { ...beginSetup(paths, host, progress), mustRestart: () => true };
+  const context = { ...(await beginSetup(paths, host, progress)), mustRestart: () => true };
   if (isControlPlane)
     await progress.step('certificates', async () => {
       await ensureControlPlaneCertificates(paths, host, new Date());
@@ -110,7 +111,7 @@ async function replaceOutdatedAddOnPods({ host, images, progress }: SetupContext
   let problems: string[] = [];
   await progress.step('pods of add-ons', async () => {
     const missing = await images.all();
-    const runtime = await images.base();
+    const runtime = await requireHostRuntime(host.runtimeEndpoint);
     const result = await replaceOutdatedPods(client, host, (image) => runtime.contentOf(image));
     problems = [...missing, ...result.problems];
     return result.replaced.length > 0 ? `replaced ${result.replaced.join(', ')}` : 'current';

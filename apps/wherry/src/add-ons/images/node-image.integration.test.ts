@@ -1,0 +1,53 @@
+import { chmodSync, existsSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { mountNodejsLabel } from '@wherry/basics/nodejs-files';
+import type { NewImage } from '@wherry/cri';
+import { expect, test } from 'vitest';
+import { contentLabel, type HostRuntime } from '../../runtimes/host-runtime.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { chooseNodejsSource, ensureNodeImages, type NodeImage } from './node-image.ts';
+
+function imageOf(app: string, content = 'first'): NodeImage {
+  return { name: `wherry/${app}:1`, content, script: { data: Buffer.from(app), target: '/srv/app.mjs' }, programs: [] };
+}
+
+function recordingRuntime(loads: (readonly NewImage[])[]): HostRuntime {
+  const find = (name: string) => loads.flat().findLast(({ names }) => names.includes(name));
+  const runtime: Pick<HostRuntime, 'contentOf' | 'loadImages'> = {
+    contentOf: async (name) => find(name)?.configuration.Labels?.[contentLabel],
+    loadImages: async (images) => void loads.push(images),
+  };
+  return runtime as HostRuntime;
+}
+
+test('images without Node.js are small, share one load, and are loaded again only after a change', async () => {
+  const loads: NewImage[][] = [];
+  for (const content of ['first', 'first', 'second'])
+    await ensureNodeImages(recordingRuntime(loads), [imageOf('a'), imageOf('b', content)], 'mounted');
+  const loadedNames = loads.map((images) => images.flatMap(({ names }) => names));
+  expect(loadedNames).toEqual([['wherry/a:1', 'wherry/b:1'], ['wherry/b:1']]);
+  const { layers, configuration } = loads[0]![0]!;
+  expect(layers.map(({ data }) => data.length)).toEqual([2048]);
+  expect(configuration.Labels).toMatchObject({ [mountNodejsLabel]: 'true' });
+});
+
+test('images that include Node.js share its layer, and ask for no mounts', async () => {
+  const loads: NewImage[][] = [];
+  await ensureNodeImages(recordingRuntime(loads), [imageOf('a'), imageOf('b')], 'included');
+  const [first, second] = loads.flat() as [NewImage, NewImage];
+  expect(first.layers[0]?.data.length).toBeGreaterThan(statSync(process.execPath).size);
+  expect(second.layers[0]?.hash).toBe(first.layers[0]?.hash);
+  expect(first.configuration.Labels).toMatchObject({ [mountNodejsLabel]: 'false' });
+});
+
+test.skipIf(existsSync('/sys/fs/selinux/enforce')).for([
+  { flags: ['--mount-nodejs=true'], mode: '755', source: 'mounted' },
+  { flags: ['--mount-nodejs=true'], mode: '750', source: 'included' },
+  { flags: ['--mount-nodejs=false'], mode: '755', source: 'included' },
+  { flags: [], mode: '755', source: 'included' },
+])('Node.js with the mode $mode is $source for a kubelet with $flags', ({ flags, mode, source }) => {
+  const program = join(temporaryFolder(), 'node');
+  writeFileSync(program, '');
+  chmodSync(program, mode);
+  expect(chooseNodejsSource(flags, program)).toBe(source);
+});

@@ -97,6 +97,8 @@ export function podProblem({ metadata, status }: Pod): PodProblem | undefined {
 
 interface WaitLimits {
   timeoutMs: number;
+  /** Number of ready pods with which a workload counts as ready, although its rollout goes on. */
+  enoughPods?: number;
   signal?: AbortSignal;
 }
 
@@ -120,12 +122,13 @@ export function manifestWithNeeded(name: string, recordOf: AddOnRecords): KubeOb
 export async function waitForWorkloads(
   client: RestClient,
   manifest: readonly KubeObject[],
-  { timeoutMs, signal }: WaitLimits,
+  { timeoutMs, enoughPods = Infinity, signal }: WaitLimits,
 ): Promise<void> {
   const trustsStatusMs = performance.now() + staleStatusMs;
   let problem: PodProblem | undefined;
   const isReady = async (): Promise<boolean> => {
-    const pending = (await readWorkloadStatuses(client, manifest)).filter(({ isDone }) => !isDone);
+    const statuses = await readWorkloadStatuses(client, manifest);
+    const pending = statuses.filter(({ isDone, ready }) => !isDone && ready < enoughPods);
     problem = pending.map((workload) => workload.problem).find((one) => one !== undefined);
     if (problem?.isLasting === true && performance.now() > trustsStatusMs) throw new Error(problem.message);
     if (pending.length > 0) return false;

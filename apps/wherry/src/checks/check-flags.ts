@@ -1,9 +1,10 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { isAbsolute, resolve, extname, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { ProgramError, runProgram } from '@wherry/basics';
 import { createCa } from '@wherry/pki';
-import { daemonNames, type ExtraArg, type ExtraArgs, filesInFlags } from '../config/extra-args.ts';
+import { daemonNames, evictionFlag, type ExtraArg, type ExtraArgs, filesInFlags } from '../config/extra-args.ts';
 import type { Host, Component } from '../config/host.ts';
 import { extraArgsOf } from '../config/settings.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
@@ -27,6 +28,8 @@ export async function checkHostFlags(paths: ClusterPaths, host: Host): Promise<v
   const all = hostDaemons(paths, host);
   const components = daemonNames
     .filter((daemon) => extraArgs[daemon]?.length)
+    // Each check starts a process, which Wherry's own flag does not need.
+    .filter((daemon) => daemon !== 'kubelet' || !isDeepStrictEqual(extraArgs.kubelet, [evictionFlag]))
     .flatMap((daemon) => all.find(({ app, name }) => (app ?? name) === daemon) ?? []);
   if (components.length === 0) return;
   failOnProblems(pathProblems(components, extraArgs));

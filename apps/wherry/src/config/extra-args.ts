@@ -88,6 +88,9 @@ export function withExtraArgs(args: readonly string[], extra: readonly ExtraArg[
   return [...kept, ...extra.map(({ name, value }) => `--${name}=${value}`)];
 }
 
+/** The kubelet's flag in named clusters. A developer's disk is often nearly full, so only a lack of memory evicts pods. */
+export const evictionFlag: ExtraArg = { name: 'eviction-hard', value: 'memory.available<100Mi' };
+
 /** Returns the files that flags tell a daemon to read. */
 export function filesInFlags(extra: readonly ExtraArg[]): { name: string; path: string }[] {
   return extra.flatMap(({ name, value }) =>

@@ -16,7 +16,7 @@ import type { ClusterPaths } from '../../host/paths.ts';
 import { daemonEnvironment } from '../../host/processes/processes.ts';
 import type { HostRuntime } from '../../runtimes/host-runtime.ts';
 import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
-import { appOfImage, recordImage, sharedTag } from './image-record.ts';
+import { appOfImage, recordImage, sharedImages } from './image-record.ts';
 import { ensureNodeImages, licenseFolder, type NodeImage, type NodejsSource } from './node-image.ts';
 
 /**
@@ -45,9 +45,8 @@ export function appImages(
 ): AppImages {
   const build = async (): Promise<string[]> => {
     // An add-on that is enabled later uses the name in its manifest, until the next `wherry up`.
-    const shared = podPrograms.map((app) => `wherry/${app}:${sharedTag}`);
-    const built = await buildAppImages(await requireHostRuntime(endpoint), shared, nodejs);
-    if (tag === 'shared') return shared;
+    const built = await buildAppImages(await requireHostRuntime(endpoint), sharedImages, nodejs);
+    if (tag === 'shared') return [...sharedImages];
     for (const name of built) recordImage(paths, name);
     return built;
   };
@@ -76,7 +75,7 @@ export async function buildAppImages(
   names: readonly string[],
   nodejs: NodejsSource,
 ): Promise<string[]> {
-  const programs = await loadPrograms();
+  const programs = await loadPodPrograms();
   const images = podPrograms.flatMap((app) => {
     const aliases = names.filter((name) => appOfImage(name) === app);
     return aliases.length === 0 ? [] : [{ ...describeImage(app, programs.get(app)!, nodejs), aliases }];
@@ -104,7 +103,8 @@ function describeImage(app: string, { program, notices }: BundledProgram, nodejs
   };
 }
 
-async function loadPrograms(): Promise<ReadonlyMap<string, BundledProgram>> {
+/** Returns the programs of the add-ons. A checkout bundles them, and keeps the result for other processes. */
+export async function loadPodPrograms(): Promise<ReadonlyMap<string, BundledProgram>> {
   if (!isBundle) {
     // The module is imported on demand, because it loads esbuild.
     const build = async () => (await import('@wherry/bundle')).bundlePodPrograms();

@@ -5,13 +5,13 @@ import { podPrograms } from '@wherry/bundle/program-path';
 import { readJsonFile } from '../../host/files/record-file.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 
-/** Tag of images in the manifests of deploy/addons. */
-export const sharedTag = '1';
+/** Names of the images in the manifests of deploy/addons. */
+export const sharedImages: readonly string[] = podPrograms.map((app) => `wherry/${app}:1`);
 export const demoImage = 'wherry/demo:1';
 
 /** Returns the images that this host must have, because no registry has them. */
 export function wantedImages(paths: ClusterPaths): string[] {
-  return [...podPrograms.map((app) => `wherry/${app}:${sharedTag}`), ...readRecord(paths)];
+  return [...sharedImages, ...readRecord(paths)];
 }
 
 /** Adds a name that not every host has: the demo, or a tag of `wherry up`. It replaces the earlier tag of its app. */

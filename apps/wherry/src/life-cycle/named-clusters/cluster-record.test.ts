@@ -4,9 +4,10 @@ import { expect, test } from 'vitest';
 import { damageCases, damages } from '@wherry/harness/file-damage';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { writeHost } from '../../host/host.ts';
+import { evictionFlag } from '../../config/extra-args.ts';
 import { pathsOnDisk } from '../../host/paths.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
-import { forgetCluster, readCluster, evictionFlag } from './cluster-record.ts';
+import { forgetCluster, readCluster } from './cluster-record.ts';
 import { nodePrefixes } from './plan.ts';
 
 const nodes = [

@@ -4,15 +4,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { shellWord, writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line/errors';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { evictionFlag } from '../../config/extra-args.ts';
 import type { Host } from '../../config/host.ts';
 import type { Settings } from '../../config/settings.ts';
 import { lockFile } from '../../host/files/host-lock.ts';
 import { readJsonFile } from '../../host/files/record-file.ts';
 import { readHost } from '../../host/host.ts';
 import { namedClustersFolder, namedClustersRunFolder, pathsOnDisk } from '../../host/paths.ts';
-
-/** The machine is usually a developer's, with a nearly full disk, so pods are evicted only for lack of memory. */
-export const evictionFlag = { name: 'eviction-hard', value: 'memory.available<100Mi' };
 
 const formatVersion = 1;
 const recordName = 'cluster.json';

@@ -4,7 +4,9 @@ import { dirname, join } from 'node:path';
 import { secrets } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
 import { sharedFiles } from '@wherry/pki/cluster-keys';
+import { buildAppImages } from '../../add-ons/images/app-images.ts';
 import { buildDemoImage } from '../../add-ons/images/demo.ts';
+import { sharedImages } from '../../add-ons/images/image-record.ts';
 import { chooseNodejsSource } from '../../add-ons/images/node-image.ts';
 import { caCertHash } from '../../certs/bootstrap/ca-cert-hash.ts';
 import { waitForSignature } from '../../certs/bootstrap/cluster-info.ts';
@@ -18,13 +20,14 @@ import {
 } from '../../certs/bootstrap/token.ts';
 import { apiPort, configurationVersion } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
+import { evictionFlag } from '../../config/extra-args.ts';
 import { controlPlaneLabel } from '../../config/host.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { readHost, singleHost } from '../../host/host.ts';
 import { allOf, type Progress, runInBackground } from '../../host/progress.ts';
 import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
 import { hostAdminClient, readCaCertificate } from '../steps/start-control-plane.ts';
-import { type NodeRecord, writeCluster, evictionFlag } from './cluster-record.ts';
+import { type NodeRecord, writeCluster } from './cluster-record.ts';
 import type { LocalNode } from './local-node.ts';
 import type { NamedCluster } from './named-cluster.ts';
 import { removeTaint } from './node-objects.ts';
@@ -50,7 +53,7 @@ export async function joinNodes(
   };
   const isNew = cluster.record.nodes.every(({ hasJoined }) => !hasJoined);
   const [first, others] = isNew ? [records[0], records.slice(1)] : [undefined, records];
-  const images = runInBackground(allOf(records.map((record) => buildDemoOn(cluster, cluster.node(record)))));
+  const images = runInBackground(buildImages(cluster, records, others));
   if (first !== undefined) {
     const work = (): Promise<void> => setUp(first, (node) => initNode(cluster, node));
     await progress.step(`control plane ${cluster.node(first).name}`, work);
@@ -131,9 +134,23 @@ function addressesOf({ record, fabric }: NamedCluster, { number }: LocalNode): s
   return familiesOf(record.settings.cluster.networking).map((family) => fabric.address(number, family));
 }
 
-async function buildDemoOn({ record }: NamedCluster, { paths, address, engineEndpoint }: LocalNode): Promise<void> {
-  const kubelet = hostDaemon(paths, singleHost(1, record.settings, address), 'kubelet');
-  await buildDemoImage(await requireHostRuntime(engineEndpoint), chooseNodejsSource(kubelet.args));
+/**
+ * Builds the images on one node after another, so that `init` keeps a core.
+ * @param joining nodes that get the images of the add-ons too, so that their `join` has less to do
+ */
+async function buildImages(
+  cluster: NamedCluster,
+  records: readonly NodeRecord[],
+  joining: readonly NodeRecord[],
+): Promise<void> {
+  for (const record of records) {
+    const { paths, address, engineEndpoint } = cluster.node(record);
+    const kubelet = hostDaemon(paths, singleHost(1, cluster.record.settings, address), 'kubelet');
+    const nodejs = chooseNodejsSource(kubelet.args);
+    const runtime = await requireHostRuntime(engineEndpoint);
+    await buildDemoImage(runtime, nodejs);
+    if (joining.includes(record)) await buildAppImages(runtime, sharedImages, nodejs);
+  }
 }
 
 /** All nodes share one machine, so a taint would protect no control plane. */

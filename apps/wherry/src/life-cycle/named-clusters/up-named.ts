@@ -1,4 +1,5 @@
 import { userFacingCommand } from '@wherry/bundle/program-path';
+import { loadPodPrograms } from '../../add-ons/images/app-images.ts';
 import { waitForAddOn } from '../../add-ons/workload-status.ts';
 import { findNewAdminGroup } from '../../certs/users/admin-user.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
@@ -35,7 +36,10 @@ export async function upNamed(request: ClusterRequest): Promise<string> {
   const cluster = await withMachineLock(() => claim(request, progress));
   const { name, nodes } = cluster.record;
   const isNew = nodes.every(({ hasJoined }) => !hasJoined);
-  await progress.step('compile cache', () => warmCompileCache());
+  await progress.step('compile cache', async () => {
+    const [remark] = await Promise.all([warmCompileCache(), isNew && loadPodPrograms()]);
+    return remark;
+  });
   await startNodes(cluster, nodes, progress).catch((cause: Error) => {
     const choices = `Run the command again to continue, or "wherry down --name ${name}" to remove the cluster`;
     throw new Error(`${cause.message}\n${choices}`, { cause });
@@ -46,7 +50,8 @@ export async function upNamed(request: ClusterRequest): Promise<string> {
   cluster.writeKubeconfig(plane);
   const kubeconfig = await withMachineLock(() => mergeIntoUserKubeconfig(kubeconfigOf(name)));
   await publishRegistry(admin, cluster.record.registryPort, progress);
-  if (isNew) await progress.step('cluster DNS answers', () => waitForAddOn(admin, 'dns', { timeoutMs: dnsTimeoutMs }));
+  const limits = { timeoutMs: dnsTimeoutMs, enoughPods: 1 };
+  if (isNew) await progress.step('cluster DNS answers', () => waitForAddOn(admin, 'dns', limits));
   return nextSteps(cluster, kubeconfig);
 }
 

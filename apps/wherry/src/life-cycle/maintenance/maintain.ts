@@ -1,8 +1,8 @@
 import { CliError, throwCollected } from '@wherry/command-line';
-import { rebuildAppImages } from '../../add-ons/images/app-images.ts';
+import { buildAppImages } from '../../add-ons/images/app-images.ts';
 import { buildDemoImage } from '../../add-ons/images/demo.ts';
 import { demoImage } from '../../add-ons/images/image-record.ts';
-import { ensureBaseImage } from '../../add-ons/images/node-image.ts';
+import { chooseNodejsSource } from '../../add-ons/images/node-image.ts';
 import { renewCertificate } from '../../certs/renew-certificates.ts';
 import { checkRestart } from '../../checks/check-restart.ts';
 import { repairFiles } from '../../checks/files/repair-files.ts';
@@ -113,8 +113,9 @@ async function restoreLostParts(paths: ClusterPaths, host: Host, print: (text: s
   const lost = (await findLostImages(paths, host)) ?? [];
   if (lost.length === 0) return;
   const runtime = await requireHostRuntime(host.runtimeEndpoint);
-  await ensureBaseImage(runtime);
-  await rebuildAppImages(runtime, paths, lost);
+  // The kubelet can be older than this program.
+  const [kubelet] = await chooseDaemonManager(paths, host).list(['kubelet']);
+  await buildAppImages(runtime, lost, chooseNodejsSource(kubelet?.command ?? []));
   if (lost.includes(demoImage)) await buildDemoImage(runtime);
   for (const name of lost) print(`image ${name} restored\n`);
 }

@@ -1,7 +1,17 @@
-import { expect, test } from 'vitest';
-import { nodejsMounts } from './nodejs-mounts.ts';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import type { ContainerMount } from '../runtime/container-config.ts';
+import { NodejsMounts } from './nodejs-mounts.ts';
 
 const node = { source: process.execPath, target: '/usr/local/bin/node', readOnly: true };
+const root = mkdtempSync(join(tmpdir(), 'nodejs-mounts-'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+function nodejsMounts(others: ContainerMount[], program?: string) {
+  return new NodejsMounts(root, program).forContainer('kube-system', others);
+}
 
 test('Node.js and its libraries are mounted read-only, and keep their SELinux labels', async () => {
   const [first, ...libraries] = await nodejsMounts([]);
@@ -20,4 +30,20 @@ test('a volume with a similar path hides nothing', async () => {
 
 test('a removed Node.js is reported, because a runtime could create a folder in its place', async () => {
   await expect(nodejsMounts([], '/removed/node')).rejects.toThrow('/removed/node is missing');
+});
+
+test('pods of other namespaces share a copy, which is made again if it is lost', async () => {
+  const mounts = new NodejsMounts(root, '/bin/sh');
+  const [first, second] = await Promise.all([mounts.forContainer('a', []), mounts.forContainer('b', [])]);
+  expect(second).toEqual(first);
+  expect(first.filter(({ source }) => !source.startsWith(root))).toEqual([]);
+  const { source } = first[0]!;
+  const { ctimeMs, mode } = statSync(source);
+  expect(mode).toBe(statSync('/bin/sh').mode);
+  await mounts.forContainer('a', []);
+  expect(statSync(source).ctimeMs).toBe(ctimeMs);
+
+  rmSync(source);
+  await mounts.forContainer('a', []);
+  expect(readFileSync(source).equals(readFileSync('/bin/sh'))).toBe(true);
 });

@@ -5,6 +5,7 @@ import { recordContainerEvent } from '../events.ts';
 import { PulledImages } from '../garbage-collection/pulled-images.ts';
 import { openCredentialProviders } from '../images/credential-provider.ts';
 import { ImageManager } from '../images/image-manager.ts';
+import { NodejsMounts } from '../images/nodejs-mounts.ts';
 import { PullRecords } from '../images/pull-records.ts';
 import type { KubeletMetrics } from '../metrics/kubelet-metrics.ts';
 import { computeNodeStatus } from '../node/node-object.ts';
@@ -88,7 +89,7 @@ export async function createPodManager(
     cgroups: await openCgroupTree({ flags: options, log }, local, recorder, () => manager.activePods),
     images,
     credentialProviders: await openCredentialProviders(options),
-    mountsNodejs: options.mountNodejs,
+    nodejsMounts: options.mountNodejs ? new NodejsMounts(options.rootDir) : undefined,
     maxRestartDelayMs: options.maxContainerRestartPeriod,
     volumes: new VolumeManager(options.rootDir, (...result) => metrics.volumeMounted(...result), [csi], log),
     metrics,

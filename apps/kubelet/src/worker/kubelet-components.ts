@@ -3,6 +3,7 @@ import type { EventRecorder, RestClient } from '@wherry/client';
 import type { CgroupTree } from '../cgroups/cgroup-tree.ts';
 import type { CredentialProvider } from '../images/credential-provider.ts';
 import type { ImageManager } from '../images/image-manager.ts';
+import type { NodejsMounts } from '../images/nodejs-mounts.ts';
 import type { Logger } from '../logger.ts';
 import type { KubeletMetrics } from '../metrics/kubelet-metrics.ts';
 import type { PodNetwork } from '../network/network.ts';
@@ -25,7 +26,7 @@ export interface KubeletComponents extends StatsSources {
   readonly imageService: ImageService;
   readonly images: ImageManager;
   readonly credentialProviders: readonly CredentialProvider[];
-  readonly mountsNodejs: boolean;
+  readonly nodejsMounts: NodejsMounts | undefined;
   readonly maxRestartDelayMs: number;
   readonly objects: ConfigObjectManager;
   readonly tokens: ServiceAccountTokens;

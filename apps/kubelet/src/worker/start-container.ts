@@ -7,7 +7,6 @@ import { readEnvFiles } from '../env/env-file.ts';
 import type { FieldContext } from '../env/field-ref.ts';
 import { serviceEnv } from '../env/service-env.ts';
 import { recordContainerEvent, recordPodEvent } from '../events.ts';
-import { nodejsMounts } from '../images/nodejs-mounts.ts';
 import type { PodAction } from '../pod/plan/action.ts';
 import { determineContainerUser } from '../pod/settings/container-user.ts';
 import { podNames } from '../pod/settings/hostname.ts';
@@ -228,8 +227,8 @@ async function nodeMounts(
     { source: hosts, target: '/etc/hosts', ...ownFile },
     { source: resolvConf, target: '/etc/resolv.conf', ...ownFile },
   ].filter(({ target }) => !others.some((mount) => mount.target === target));
-  const getsNodejs = parts.mountsNodejs && (await parts.images.lacksNodejs(imageId));
-  return getsNodejs ? [...files, ...(await nodejsMounts(others))] : files;
+  if (parts.nodejsMounts === undefined || !(await parts.images.lacksNodejs(imageId))) return files;
+  return [...files, ...(await parts.nodejsMounts.forContainer(pod.metadata.namespace, others))];
 }
 
 /** Creates the empty file into which a container can write its termination message. */

@@ -139,9 +139,9 @@ export const storeCoreMutations: Mutation[] = [
     },
     edits: [
       {
-        file: 'packages/store/src/core/state.ts',
-        find: '  return Math.max(oldest.mod + 1, next);',
-        replace: '  return Math.max(oldest.mod, next);',
+        file: 'packages/store/src/core/superseded-versions.ts',
+        find: 'Math.max(newest.mod + 1, revision)',
+        replace: 'revision',
       },
     ],
   },
@@ -151,9 +151,9 @@ export const storeCoreMutations: Mutation[] = [
     does: 'compaction removes the version of a key that was current at its revision',
     edits: [
       {
-        file: 'packages/store/src/core/state.ts',
-        find: 'oldest.version === 0 ? 0 : (older?.[count + 1] ?? last).mod',
-        replace: '0',
+        file: 'packages/store/src/core/superseded-versions.ts',
+        find: 'Math.max(newest.mod + 1, revision)',
+        replace: 'newest.mod + 1',
       },
     ],
   },
@@ -178,8 +178,8 @@ export const storeCoreMutations: Mutation[] = [
     edits: [
       {
         file: 'packages/store/src/disk/read-events.ts',
-        find: '  const before = versions[place - 1];',
-        replace: '  const before = place > 0 ? versions.at(-2) : undefined;',
+        find: 'versionBefore(history, revision)',
+        replace: 'versionBefore(history, history.newest.mod)',
       },
     ],
   },

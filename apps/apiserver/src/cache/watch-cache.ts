@@ -230,8 +230,10 @@ export class WatchCache {
     entry.keep();
   }
 
-  apply(key: string, revision: number, value: Uint8Array | undefined): void {
-    const previous = this.#entries.get(key);
+  apply(changedKey: string, revision: number, value: Uint8Array | undefined): void {
+    const previous = this.#entries.get(changedKey);
+    // All versions and indexes share one string, instead of keeping equal ones.
+    const key = previous?.key ?? changedKey;
     this.#lastChange = revision;
     if (this.#unreadable.delete(key)) this.#lastRepair = revision;
     if (value === undefined) {

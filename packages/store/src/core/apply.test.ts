@@ -4,6 +4,7 @@ import { applyCommand } from './apply.ts';
 import type { AppliedCommand, Command, KeyRef, ResultRef } from './command.ts';
 import type { KeyVersion } from './key-index.ts';
 import { setAppliedEntry, createState, type State } from './state.ts';
+import { VersionValues } from '../testing/version-values.ts';
 
 /**
  * Golden scenarios. Each `> ` line is a command as JSON, with values as text, and the lines below it are its effects.
@@ -33,7 +34,7 @@ describe('apply', () => {
 
 function play(lines: string[]): string {
   const state = createState();
-  const values = new Map<KeyVersion, Uint8Array>();
+  const values = new VersionValues();
   const output: string[] = [];
   for (const line of lines) {
     output.push(line);

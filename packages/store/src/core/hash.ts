@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import type { Clock } from '@wherry/raft';
 import { StorageError } from '../interface/storage.ts';
-import { versionAt, versionsOf, type KeyHistory, type KeyVersion } from './key-index.ts';
+import type { KeyHistory, KeyVersion } from './key-index.ts';
 import { compactedResponse, futureRevisionResponse } from './command.ts';
 import type { State } from './state.ts';
 
@@ -35,7 +35,7 @@ export async function hashState(state: State, revision: number, clock: Pick<Cloc
     while (from !== undefined && state.compactedRevision === compacted) {
       const stretch: KeyHistory[] = [];
       from = collectKeys(state, from, stretch);
-      for (const history of stretch) hash = hashKey(hash, history, compacted, upTo);
+      for (const history of stretch) hash = hashKey(hash, state, history, upTo);
       if (from !== undefined) await clock.turn();
     }
     if (from === undefined) return { hash, revision: upTo, compactedRevision: compacted };
@@ -56,15 +56,12 @@ function collectKeys(state: State, from: string, stretch: KeyHistory[]): string 
   return next;
 }
 
-function hashKey(hash: number, history: KeyHistory, compacted: number, upTo: number): number {
-  if (history.older === undefined) {
-    const { newest } = history;
-    const counts = newest.mod <= upTo && (newest.mod > compacted || newest.version !== 0);
-    return counts ? crc32(bytesOf([newest]), hash) : hash;
-  }
-  const visible = versionAt(history, compacted);
-  const counted = versionsOf(history).filter(({ mod }) => mod > compacted && mod <= upTo);
-  return crc32(bytesOf(visible === undefined ? counted : [visible, ...counted]), hash);
+function hashKey(hash: number, state: State, history: KeyHistory, upTo: number): number {
+  const { superseded, compactedRevision: compacted } = state;
+  const visible = superseded.versionAt(history, compacted);
+  const counted = superseded.versionsOf(history).filter(({ mod }) => mod > compacted && mod <= upTo);
+  if (visible !== undefined) counted.unshift(visible);
+  return counted.length === 0 ? hash : crc32(bytesOf(counted), hash);
 }
 
 function bytesOf(versions: KeyVersion[]): Buffer {

@@ -63,6 +63,6 @@ function history(key: string): KeyHistory {
   return {
     key,
     newest: { mod: 2, sub: 0, create: 2, version: 1, lease: 0, bytes: 0, checksum: 0 },
-    older: undefined,
+    lastSuperseded: -1,
   };
 }

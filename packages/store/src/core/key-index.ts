@@ -154,33 +154,16 @@ export interface KeyVersion {
   checksum: number;
 }
 
-/** All versions of one key. Most keys have only one, so the array exists only if there are more. */
+/** A key with its newest version, and a link to the older ones. */
 export interface KeyHistory {
   key: string;
   newest: KeyVersion;
-  /** The versions before the newest one, oldest first. Undefined if there are none. */
-  older: KeyVersion[] | undefined;
-}
-
-/** Returns the live version of the key as of `revision`, or undefined if the key did not exist then. */
-export function versionAt(history: KeyHistory, revision: number): KeyVersion | undefined {
-  const { newest: last, older } = history;
-  if (last.mod <= revision) return last.version === 0 ? undefined : last;
-  if (older === undefined) return undefined;
-  for (let i = older.length - 1; i >= 0; i--) {
-    const version = older[i] as KeyVersion;
-    if (version.mod <= revision) return version.version === 0 ? undefined : version;
-  }
-  return undefined;
+  /** The position of the key's last version in SupersededVersions. That version may have been removed since. */
+  lastSuperseded: number;
 }
 
 /** Returns the newest version of the key, or undefined if the key is deleted. */
 export function newestLiveVersion(history: KeyHistory | undefined): KeyVersion | undefined {
   const last = history?.newest;
   return last === undefined || last.version === 0 ? undefined : last;
-}
-
-/** Returns all versions of the key, oldest first. */
-export function versionsOf({ newest: last, older }: KeyHistory): KeyVersion[] {
-  return older === undefined ? [last] : [...older, last];
 }

@@ -22,7 +22,7 @@ describe('trimming compacted versions', () => {
           expect(comparableState(again.state)).toEqual(comparableState(core.state));
         }
       }
-      expect(core.state.superseded.length - core.state.supersededFrom).toBe(0);
+      expect(core.state.superseded.size).toBe(0);
       expect(await changesOn(core)).toBe(4);
     }
   });

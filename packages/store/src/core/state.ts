@@ -1,8 +1,9 @@
 import type { Configuration } from '@wherry/raft';
 import type { Alarm, KeyRange, Member } from '../interface/etcd-store.ts';
 import type { LeaseRecord } from './command.ts';
-import { type KeyHistory, KeyIndex, type KeyVersion, versionAt } from './key-index.ts';
+import { KeyIndex, type KeyVersion } from './key-index.ts';
 import type { Session } from './sessions.ts';
+import { noPosition, SupersededVersions } from './superseded-versions.ts';
 import { isBeforeEnd } from '../interface/byte-string.ts';
 
 export interface LeaseState extends LeaseRecord {
@@ -42,13 +43,7 @@ export interface State extends MembershipState {
   /** The sessions of all proposers, least recently used first. */
   sessions: Session[];
   chainHistory: ChainHistory;
-  /**
-   * A queue of all versions that compaction can remove, in the order in which they become removable. Each item is the
-   * history of a key, and stands for the oldest version that is left in it. Items before `supersededFrom` have been
-   * processed.
-   */
-  superseded: KeyHistory[];
-  supersededFrom: number;
+  superseded: SupersededVersions;
 }
 
 export function createState(): State {
@@ -68,8 +63,7 @@ export function createState(): State {
     alarms: [],
     sessions: [],
     chainHistory: new ChainHistory(),
-    superseded: [],
-    supersededFrom: 0,
+    superseded: new SupersededVersions(),
   };
 }
 
@@ -92,20 +86,18 @@ export function liveLease(state: State, id: number): LeaseState | undefined {
 export function addVersion(state: State, key: string, version: KeyVersion): void {
   let history = state.index.get(key);
   if (history === undefined) {
-    history = { key, newest: version, older: undefined };
+    history = { key, newest: version, lastSuperseded: noPosition };
     state.index.insert(history);
   } else {
     const before = history.newest;
-    // The history of a deleted key is in `superseded` already.
+    // A tombstone is in `superseded` already.
     if (before.version !== 0) {
-      state.superseded.push(history);
+      state.superseded.push(history, version.mod);
       if (before.lease !== 0) state.leases.get(before.lease)?.keys.delete(key);
     }
-    if (history.older === undefined) history.older = [before];
-    else history.older.push(before);
     history.newest = version;
   }
-  if (version.version === 0) state.superseded.push(history);
+  if (version.version === 0) state.superseded.push(history, version.mod);
   else if (version.lease !== 0) state.leases.get(version.lease)?.keys.add(key);
 }
 
@@ -119,54 +111,18 @@ export function trimCompactedVersions(
   limit: number,
 ): { removed: KeyVersion[]; doneTo: number } {
   const removed: KeyVersion[] = [];
-  /**
-   * The number of versions to remove from the history of each key. They are removed together at the end, because
-   * removing the versions of a busy key one by one would be slow.
-   */
-  const counts = new Map<KeyHistory, number>();
-  let doneTo = horizon;
+  const { superseded, index } = state;
   let lastAt = 0;
-  let i = state.supersededFrom;
-  for (; i < state.superseded.length; i++) {
-    const history = state.superseded[i] as KeyHistory;
-    const count = counts.get(history) ?? 0;
-    const at = removableFrom(history, count);
-    if (at > horizon) break;
+  while (superseded.size > 0 && superseded.firstRemovableFrom <= horizon) {
+    const at = superseded.firstRemovableFrom;
     // A tombstone becomes removable one revision later than the versions that the same revision superseded.
-    if (removed.length >= limit && at > lastAt) {
-      doneTo = at - 1;
-      break;
-    }
+    if (removed.length >= limit && at > lastAt) return { removed, doneTo: at - 1 };
     lastAt = Math.max(lastAt, at);
-    removed.push(history.older?.[count] ?? history.newest);
-    counts.set(history, count + 1);
+    const { version, goneKey } = superseded.shift();
+    removed.push(version);
+    if (goneKey !== undefined) index.remove(goneKey);
   }
-  for (const [history, count] of counts) removeOldestVersions(state, history, count);
-  state.supersededFrom = i;
-  // Removing the finished half at once keeps the cost amortised O(1) per version.
-  if (i > 1024 && i * 2 > state.superseded.length) {
-    state.superseded.splice(0, i);
-    state.supersededFrom = 0;
-  }
-  return { removed, doneTo };
-}
-
-/**
- * Returns the lowest compacted revision at which a version can be removed. `count` is the position of the version in
- * the history.
- */
-function removableFrom({ newest: last, older }: KeyHistory, count: number): number {
-  const oldest = older?.[count] ?? last;
-  // A superseded version is visible until the next one; a tombstone is not needed after its own revision.
-  const next = oldest.version === 0 ? 0 : (older?.[count + 1] ?? last).mod;
-  return Math.max(oldest.mod + 1, next);
-}
-
-function removeOldestVersions(state: State, history: KeyHistory, count: number): void {
-  const { older = [] } = history;
-  if (count > older.length) state.index.remove(history.key);
-  else if (count === older.length) history.older = undefined;
-  else older.splice(0, count);
+  return { removed, doneTo: horizon };
 }
 
 /** The number of revisions for which a ChainHistory keeps the checksum. It must be a power of two. */
@@ -208,13 +164,13 @@ export function visitLiveKeys(
 ): void {
   if (rangeEnd === undefined || rangeEnd === '') {
     const history = state.index.get(key);
-    const version = history === undefined ? undefined : versionAt(history, revision);
+    const version = history === undefined ? undefined : state.superseded.versionAt(history, revision);
     if (version !== undefined) visit(key, version);
     return;
   }
   state.index.scan(key, (history) => {
     if (!isBeforeEnd(history.key, rangeEnd)) return false;
-    const version = versionAt(history, revision);
+    const version = state.superseded.versionAt(history, revision);
     return version === undefined ? true : visit(history.key, version);
   });
 }

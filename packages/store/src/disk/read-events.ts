@@ -1,4 +1,4 @@
-import { versionsOf, type KeyVersion } from '../core/key-index.ts';
+import type { KeyVersion } from '../core/key-index.ts';
 import type { State } from '../core/state.ts';
 import { isInRange } from '../interface/byte-string.ts';
 import type { KeyRange } from '../interface/etcd-store.ts';
@@ -56,8 +56,5 @@ function toEvent(state: State, values: ValueReader, record: ChangeRecord, value:
 function versionBefore(state: State, key: string, revision: number): KeyVersion | undefined {
   if (revision <= state.compactedRevision) return undefined;
   const history = state.index.get(key);
-  const versions = history === undefined ? [] : versionsOf(history);
-  const place = versions.findLastIndex((version) => version.mod === revision);
-  const before = versions[place - 1];
-  return before === undefined || before.version === 0 ? undefined : before;
+  return history && state.superseded.versionBefore(history, revision);
 }

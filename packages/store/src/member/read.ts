@@ -1,5 +1,4 @@
 import type { Clock } from '@wherry/raft';
-import { versionAt } from '../core/key-index.ts';
 import type { State } from '../core/state.ts';
 import type { ValueReader } from '../disk/values.ts';
 import { isBeforeEnd, isSingleKey } from '../interface/byte-string.ts';
@@ -44,7 +43,7 @@ export class StateReader {
     const { state, values } = this.#current;
     const at = resolveRevision(state, revision);
     const history = state.index.get(key);
-    const version = history === undefined ? undefined : versionAt(history, at);
+    const version = history === undefined ? undefined : state.superseded.versionAt(history, at);
     return { kv: version && values.keyValue(key, version), revision: at };
   }
 
@@ -88,7 +87,7 @@ export class StateReader {
           return false;
         }
         micros += visitMicros;
-        const version = versionAt(history, revision);
+        const version = state.superseded.versionAt(history, revision);
         if (version === undefined) return true;
         count++;
         if (countOnly || (limit > 0 && kvs.length >= limit) || bytes >= maxBytes) return !request.skipCount;

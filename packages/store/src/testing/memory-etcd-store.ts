@@ -17,6 +17,7 @@ import type {
   StoreStatus,
 } from '../interface/etcd-store.ts';
 import { type KeyValue, StorageError, type Watch, type WatchEvent, type WatchHandlers } from '../interface/storage.ts';
+import { VersionValues } from './version-values.ts';
 
 const noBytes = new Uint8Array(0);
 
@@ -51,7 +52,7 @@ export class MemoryEtcdStore implements EtcdStore {
   nowMs = 0;
   readonly calls: string[] = [];
   readonly #state: State = createState();
-  readonly #values = new Map<KeyVersion, Uint8Array>();
+  readonly #values = new VersionValues();
   readonly #history: { revision: number; events: WatchEvent[] }[] = [];
   readonly #watchers = new Set<Watcher>();
   #members: Member[] = [this.self];

@@ -2,10 +2,11 @@ import { MemoryDisk, type Disk, type DiskOperation } from '@wherry/raft/disk';
 import { applyCommand } from '../core/apply.ts';
 import type { AppliedCommand, Batch, Command } from '../core/command.ts';
 import { hashState } from '../core/hash.ts';
-import { versionsOf, type KeyVersion } from '../core/key-index.ts';
+import type { KeyVersion } from '../core/key-index.ts';
 import { admitBatch } from '../core/sessions.ts';
 import { setAppliedEntry, trimCompactedVersions, type State } from '../core/state.ts';
 import { loadState, type LoadedState } from '../disk/load.ts';
+import { VersionValues } from './version-values.ts';
 
 export interface LogEntry {
   timeMs: number;
@@ -16,7 +17,7 @@ export interface LogEntry {
 export class TestCore {
   readonly disk: Disk;
   readonly #loaded: LoadedState;
-  readonly #values = new Map<KeyVersion, Uint8Array>();
+  readonly #values = new VersionValues();
   #operations: DiskOperation[] = [];
 
   private constructor(disk: Disk, loaded: LoadedState) {
@@ -70,11 +71,9 @@ export class TestCore {
 
   /** Copies the values of another core for the versions that both have. Values are only in memory. */
   adoptValues(other: TestCore): void {
-    const key = ({ mod, sub }: KeyVersion): string => `${mod}.${sub}`;
-    const values = new Map([...other.#values].map(([version, value]) => [key(version), value]));
     for (const history of this.state.index.all()) {
-      for (const version of versionsOf(history)) {
-        const value = values.get(key(version));
+      for (const version of this.state.superseded.versionsOf(history)) {
+        const value = other.#values.get(version);
         if (value !== undefined) this.#values.set(version, value);
       }
     }
@@ -99,10 +98,13 @@ export function comparableState(state: State): object {
   const { clusterId, configuration, members, removed, alarms } = state;
   const keys: object[] = [];
   state.index.scan('', (history) => {
-    const versions = versionsOf(history).filter(
-      ({ mod, version }, i, all) =>
-        mod > compactedRevision || (version !== 0 && (all[i + 1]?.mod ?? Number.POSITIVE_INFINITY) > compactedRevision),
-    );
+    const versions = state.superseded
+      .versionsOf(history)
+      .filter(
+        ({ mod, version }, i, all) =>
+          mod > compactedRevision ||
+          (version !== 0 && (all[i + 1]?.mod ?? Number.POSITIVE_INFINITY) > compactedRevision),
+      );
     if (versions.length > 0) keys.push({ key: history.key, versions });
     return true;
   });

@@ -43,19 +43,20 @@ export class TableRows {
     const object = servedObject(this.#served, entry);
     const created = object.metadata.creationTimestamp;
     const parts: (string | number)[] = [];
-    let text = '[';
+    // join() returns one string. With `+`, V8 would keep each piece and each concatenation as an object.
+    let texts = ['['];
     this.#columns.forEach((column, i) => {
-      if (i > 0) text += ',';
+      if (i > 0) texts.push(',');
       const clock = new WatchedDate(now);
       const cell = column.cell(object, clock);
-      if (!clock.read) text += textOf(cell);
+      if (!clock.read) texts.push(textOf(cell));
       else {
         // The age is calculated without parsing the object again. Nearly all kinds have this column.
-        parts.push(text, column.name === 'Age' && cell === ageSince(created, now) ? age : i);
-        text = '';
+        parts.push(texts.join(''), column.name === 'Age' && cell === ageSince(created, now) ? age : i);
+        texts = [];
       }
     });
-    return { parts: [...parts, `${text}]`], created };
+    return { parts: parts.concat([...texts, ']'].join('')), created };
   }
 }
 

@@ -96,3 +96,13 @@ test('a volume attachment belongs to its node', () => {
   graph.setAttachment('x', undefined);
   expect(graph.relates('n1', 'volumeattachments', '', 'x')).toBe(false);
 });
+
+test('the estimated memory grows with the names that a pod refers to, and ends with the pod', () => {
+  const graph = new NodeGraph();
+  graph.setPod('a/p', pod('p', 'n1', { imagePullSecrets: [{ name: 's' }] }));
+  const before = graph.podBytes;
+  graph.setPod('a/p', pod('p', 'n1', { imagePullSecrets: [{ name: 's'.repeat(201) }] }));
+  expect(graph.podBytes - before).toBe(400);
+  graph.setPod('a/p', undefined);
+  expect(graph.podBytes).toBe(0);
+});

@@ -9,8 +9,8 @@ import {
 } from '@wherry/api';
 import { objectsReferencedByPod, referenceKey, secretsOfPersistentVolume } from './pod-references.ts';
 
-/** Estimated memory of one reference of a pod, with a long namespace. */
-const referenceBytes = 250;
+/** Estimated memory of one reference of a pod, in addition to its text. */
+const referenceBytes = 80;
 
 interface BoundVolume {
   /** The key of the bound PersistentVolumeClaim (see referenceKey). */
@@ -25,31 +25,31 @@ interface BoundVolume {
  * VolumeAttachment.
  */
 export class NodeGraph {
-  readonly #pods = new Map<string, { node: string; references: readonly string[] }>();
+  /** The node and the references of each pod, as JSON. One string costs the garbage collector less than a list. */
+  readonly #pods = new Map<string, string>();
   /** Number of pods that use an object, by node name and by object key (see referenceKey). */
   readonly #byNode = new Map<string, Map<string, number>>();
   readonly #volumes = new Map<string, BoundVolume>();
   readonly #volumesOfSecret = new Map<string, Set<string>>();
   readonly #attachments = new Map<string, string>();
-  #references = 0;
+  #podBytes = 0;
 
   /** Estimated memory of the references of all pods. */
   get podBytes(): number {
-    return this.#references * referenceBytes;
+    return this.#podBytes;
   }
 
   setPod(key: string, pod: Pod | undefined): void {
     const old = this.#pods.get(key);
-    const node = pod?.spec.nodeName ?? '';
-    const references = pod === undefined || node === '' ? [] : objectsReferencedByPod(pod);
-    if (old?.node === node && same(old.references, references)) return;
+    const record = pod?.spec.nodeName ? JSON.stringify([pod.spec.nodeName, ...objectsReferencedByPod(pod)]) : undefined;
+    if (record === old) return;
     if (old !== undefined) {
-      for (const reference of old.references) this.#count(old.node, reference, -1);
+      this.#countPod(old, -1);
       this.#pods.delete(key);
     }
-    if (references.length === 0) return;
-    this.#pods.set(key, { node, references });
-    for (const reference of references) this.#count(node, reference, 1);
+    if (record === undefined) return;
+    this.#pods.set(key, record);
+    this.#countPod(record, 1);
   }
 
   setVolume(name: string, volume: PersistentVolume | undefined): void {
@@ -80,7 +80,7 @@ export class NodeGraph {
   clearPods(): void {
     this.#pods.clear();
     this.#byNode.clear();
-    this.#references = 0;
+    this.#podBytes = 0;
   }
 
   clearVolumes(): void {
@@ -125,8 +125,14 @@ export class NodeGraph {
     return volume !== undefined && references.has(volume.claim);
   }
 
+  #countPod(record: string, change: number): void {
+    const [node, ...references] = JSON.parse(record) as [string, ...string[]];
+    // The text of a reference is in the record, and may be in `#byNode` again.
+    this.#podBytes += change * (2 * record.length + references.length * referenceBytes);
+    for (const reference of references) this.#count(node, reference, change);
+  }
+
   #count(node: string, reference: string, change: number): void {
-    this.#references += change;
     let references = this.#byNode.get(node);
     if (references === undefined) this.#byNode.set(node, (references = new Map<string, number>()));
     const count = (references.get(reference) ?? 0) + change;
@@ -134,8 +140,4 @@ export class NodeGraph {
     else references.delete(reference);
     if (references.size === 0) this.#byNode.delete(node);
   }
-}
-
-function same(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((reference, index) => reference === b[index]);
 }

@@ -49,24 +49,24 @@ test('in cgroup version 1, inactive files do not count as working set', async ()
 });
 
 test('only the root cgroup of a container has a limit', async () => {
-  expect(await readRootMemory(root)).toBeUndefined();
+  expect(readRootMemory(root)).toBeUndefined();
   await write({ 'sys/fs/cgroup/memory/memory.limit_in_bytes': '9223372036854771712' });
-  expect(await readRootMemory(root)).toBeUndefined();
+  expect(readRootMemory(root)).toBeUndefined();
   await write({
     'sys/fs/cgroup/memory/memory.limit_in_bytes': '1000',
     'sys/fs/cgroup/memory/memory.usage_in_bytes': '600',
     'sys/fs/cgroup/memory/memory.stat': 'total_inactive_file 100',
   });
-  expect(await readRootMemory(root)).toEqual({ limitBytes: 1000, memoryBytes: 600, workingSetBytes: 500, rssBytes: 0 });
+  expect(readRootMemory(root)).toEqual({ limitBytes: 1000, memoryBytes: 600, workingSetBytes: 500, rssBytes: 0 });
   await write({ 'sys/fs/cgroup/memory.max': 'max' });
-  expect(await readRootMemory(root)).toBeUndefined();
+  expect(readRootMemory(root)).toBeUndefined();
   await write({
     'sys/fs/cgroup/memory.max': '2000',
     'sys/fs/cgroup/memory.current': '700',
     'sys/fs/cgroup/memory.stat': 'anon 600\ninactive_file 0',
     'proc/meminfo': 'MemTotal: 1000 kB\nMemFree: 900 kB',
   });
-  expect(await readNodeMemory(root)).toEqual({
+  expect(readNodeMemory(root)).toEqual({
     totalBytes: 2000,
     usageBytes: 700,
     workingSetBytes: 700,

@@ -69,9 +69,9 @@ export function readWorkingSet(path: string, root: string): number | undefined {
  * Reads the memory limit and usage of the root cgroup that this process sees. If the kubelet runs in a container, this
  * is the cgroup of that container. On a machine, the root cgroup has no limit, and the result is undefined.
  */
-export async function readRootMemory(
+export function readRootMemory(
   root = '',
-): Promise<(Omit<CgroupUsage, 'cpuNanoseconds'> & { readonly limitBytes: number }) | undefined> {
+): (Omit<CgroupUsage, 'cpuNanoseconds'> & { readonly limitBytes: number }) | undefined {
   const layouts = [
     { limit: 'memory.max', usage: 'memory.current', stat: 'memory.stat', keys: v2Keys },
     {
@@ -81,18 +81,13 @@ export async function readRootMemory(
       keys: v1Keys,
     },
   ];
-  for (const { limit, usage, stat, keys } of layouts) {
-    try {
-      const read = (file: string): Promise<string> => readFile(`${root}/sys/fs/cgroup/${file}`, 'utf8');
-      const limitBytes = Number(await read(limit));
-      // Without a limit, the value is "max" in cgroup v2, and a number larger than any memory in v1.
-      if (!Number.isSafeInteger(limitBytes)) return undefined;
-      return { limitBytes, ...memoryOf(await read(usage), await read(stat), keys) };
-    } catch (error) {
-      if (!isProcessGone(error)) throw error;
-    }
-  }
-  return undefined;
+  const layout = layouts.find(({ limit }) => existsSync(`${root}/sys/fs/cgroup/${limit}`));
+  if (layout === undefined) return undefined;
+  const read = (file: string): string => readFileSync(`${root}/sys/fs/cgroup/${file}`, 'utf8');
+  const limitBytes = Number(read(layout.limit));
+  // Without a limit, the value is "max" in cgroup v2, and a number larger than any memory in v1.
+  if (!Number.isSafeInteger(limitBytes)) return undefined;
+  return { limitBytes, ...memoryOf(read(layout.usage), read(layout.stat), layout.keys) };
 }
 
 /** Returns the CPU time of the container in which the kubelet runs. On a machine or with cgroup v1, it is undefined. */

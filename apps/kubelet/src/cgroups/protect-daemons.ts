@@ -1,5 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
-import { ignoreMissing } from '../files.ts';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { numberAfter, parseCgroupPaths } from './cgroup-usage.ts';
 
 /** The daemons' memory changes, and a reload of systemd removes the protection. */
@@ -18,14 +17,14 @@ const codeBytes = 80 * 2 ** 20;
  *
  * @param root the folder that contains /sys and /proc
  */
-export async function protectDaemons(root = ''): Promise<void> {
-  const own = parseCgroupPaths(await readFile(`${root}/proc/self/cgroup`, 'utf8')).get('');
+export function protectDaemons(root = ''): void {
+  const own = parseCgroupPaths(readFileSync(`${root}/proc/self/cgroup`, 'utf8')).get('');
   if (own?.startsWith(`${slice}/`) !== true) return;
   const folder = `${root}/sys/fs/cgroup${slice}`;
   // A host with cgroup v1 can have a second hierarchy without controllers, in another folder.
-  const stat = await readFile(`${folder}/memory.stat`, 'utf8').catch(ignoreMissing);
-  if (stat === undefined) return;
+  if (!existsSync(`${folder}/memory.stat`)) return;
+  const stat = readFileSync(`${folder}/memory.stat`, 'utf8');
   const kinds = ['anon', 'kernel_stack', 'pagetables', 'slab_unreclaimable'];
   const withoutFileBytes = kinds.reduce((sum, kind) => sum + numberAfter(kind, stat), 0);
-  await writeFile(`${folder}/memory.min`, String(withoutFileBytes + codeBytes));
+  writeFileSync(`${folder}/memory.min`, String(withoutFileBytes + codeBytes));
 }

@@ -44,7 +44,7 @@ function node(
       };
       return { observations, hasImageFs: false };
     },
-    observeMemory: async () => ({ available: state.memory, capacity: 1000 }),
+    observeMemory: () => ({ available: state.memory, capacity: 1000 }),
     pods: () => pods.filter(({ pod }) => !evicted.some(({ name }) => name === pod.metadata.name)),
     usage: async (measured) =>
       measured.map((pod) => {
@@ -167,7 +167,7 @@ test.each([
 });
 
 test('no pod is evicted if the kernel has freed the memory since the measurement', async () => {
-  const observeMemory = async () => ({ available: 500, capacity: 1000 });
+  const observeMemory = () => ({ available: 500, capacity: 1000 });
   const { manager, state, evicted } = node({ bystander: 1 }, {}, { observeMemory });
   state.memory = 0;
   await manager.check();

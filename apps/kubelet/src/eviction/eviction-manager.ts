@@ -41,7 +41,7 @@ export interface EvictionManagerOptions {
   readonly log: Logger;
   readonly now: () => number;
   observe(): Promise<SignalMeasurement>;
-  observeMemory(): Promise<{ available: number; capacity: number }>;
+  observeMemory(): { available: number; capacity: number };
   pods(): readonly EvictablePod[];
   /**
    * Measures the resource usage of pods.
@@ -73,7 +73,7 @@ export class EvictionManager {
   /** Must be called every `memoryPeriodMs`. Runs `check` if it is due, or if the memory is nearly used up. */
   async tick(): Promise<void> {
     const isDue = ++this.#ticksSinceCheck * memoryPeriodMs >= evictionPeriodMs;
-    if (!isDue && !(await this.#needsEarlyEviction())) return;
+    if (!isDue && !this.#needsEarlyEviction()) return;
     this.#ticksSinceCheck = 0;
     await this.check();
   }
@@ -106,18 +106,18 @@ export class EvictionManager {
   }
 
   /** Only half of the hard threshold counts here, so that a short peak, as from a command on the host, evicts no pod. */
-  async #needsEarlyEviction(): Promise<boolean> {
+  #needsEarlyEviction(): boolean {
     const { thresholds, observeMemory, pods } = this.#options;
     const hard = thresholds.find(({ signal, graceMs }) => signal === 'memory.available' && graceMs === 0);
     if (hard === undefined || pods().every(({ pod }) => isCritical(pod))) return false;
-    const { available, capacity } = await observeMemory();
+    const { available, capacity } = observeMemory();
     return isThresholdMet(hard, { 'memory.available': { available: available * 2, capacity } }, false);
   }
 
   /** The kernel may have killed the largest pod since the measurement. Then the eviction would hit another one. */
-  async #hasRegainedMemory(threshold: EvictionThreshold): Promise<boolean> {
+  #hasRegainedMemory(threshold: EvictionThreshold): boolean {
     if (threshold.signal !== 'memory.available') return false;
-    return !isThresholdMet(threshold, { 'memory.available': await this.#options.observeMemory() }, true);
+    return !isThresholdMet(threshold, { 'memory.available': this.#options.observeMemory() }, true);
   }
 
   #waitsForCleanup(): boolean {
@@ -164,7 +164,7 @@ export class EvictionManager {
       // Cached file sizes are not used, because a pod may have filled the disk in the last minute.
       true,
     );
-    if (await this.#hasRegainedMemory(threshold)) return;
+    if (this.#hasRegainedMemory(threshold)) return;
     const [first] = rankPodsForEviction(signal, usages, hasImageFs);
     const usage = usages.find(({ pod }) => pod === first);
     const target = candidates.find(({ pod }) => pod === first);

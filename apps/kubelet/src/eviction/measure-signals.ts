@@ -20,12 +20,9 @@ export async function measureSignals(
   imageFsPath: string,
   memoryForPodsBytes: number,
 ): Promise<SignalMeasurement> {
-  const [memory, processes, nodeFs, imageFs] = await Promise.all([
-    measureMemory(memoryForPodsBytes),
-    readProcessCount(),
-    readFilesystem(rootDir),
-    readFilesystem(imageFsPath),
-  ]);
+  const memory = measureMemory(memoryForPodsBytes);
+  const processes = readProcessCount();
+  const [nodeFs, imageFs] = await Promise.all([readFilesystem(rootDir), readFilesystem(imageFsPath)]);
   return {
     observations: {
       'memory.available': memory,
@@ -37,8 +34,8 @@ export async function measureSignals(
   };
 }
 
-export async function measureMemory(memoryForPodsBytes: number): Promise<{ available: number; capacity: number }> {
-  const { availableBytes, totalBytes } = await readNodeMemory();
+export function measureMemory(memoryForPodsBytes: number): { available: number; capacity: number } {
+  const { availableBytes, totalBytes } = readNodeMemory();
   return { available: Math.min(availableBytes, memoryForPodsBytes), capacity: totalBytes };
 }
 

@@ -1,4 +1,4 @@
-import { readdir, stat } from 'node:fs/promises';
+import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Pod } from '@wherry/api';
 import type { KubeList, StoreIdentity } from '@wherry/apimachinery';
@@ -155,7 +155,7 @@ export class ClusterIdentity {
       const own = this.#own;
       if (JSON.stringify(own) === JSON.stringify(this.#saved)) return;
       try {
-        await writeFileAtomically(this.#path, `${JSON.stringify(own)}\n`);
+        await writeRecord(this.#path, `${JSON.stringify(own)}\n`);
         this.#saved = own;
       } catch (err) {
         this.#options.log.warn({ path: this.#path, err }, 'cluster not recorded');
@@ -186,6 +186,18 @@ export class ClusterIdentity {
       this.#options.log.error({ server, cluster: this.#own?.uid, reason }, 'apiserver belongs to another cluster');
     this.#refusals.set(server, reason);
   }
+}
+
+/**
+ * A new time is written in place, which costs the disk one page instead of about eight. Only digits change, so even an
+ * interrupted write leaves a valid record.
+ */
+async function writeRecord(path: string, text: string): Promise<void> {
+  const withoutTime = (record: string): string => record.replace(/"writtenAtMs":\d+/, '');
+  const before = await readFile(path, 'utf8').catch(ignoreMissing);
+  if (before?.length === text.length && withoutTime(before) === withoutTime(text))
+    await writeFile(path, text, { flag: 'r+', flush: true });
+  else await writeFileAtomically(path, text);
 }
 
 function isValidRecord({ version, store }: IdentityRecord): boolean {

@@ -18,13 +18,12 @@ export interface HostInfo {
 }
 
 export async function readHostInfo(runtime: RuntimeInfo, rootDir: string): Promise<HostInfo> {
-  const [machineId, bootId, systemUuid, osImage, disk, memory, version] = await Promise.all([
+  const [machineId, bootId, systemUuid, osImage, disk, version] = await Promise.all([
     firstOf(['/etc/machine-id', '/var/lib/dbus/machine-id']),
     firstOf(['/proc/sys/kernel/random/boot_id']),
     firstOf(['/sys/class/dmi/id/product_uuid', '/etc/machine-id']),
     osName(),
     statfs(rootDir),
-    readNodeMemory(),
     wherryVersion(),
   ]);
   const swapBytes = 1024 * Number(/^SwapTotal:\s+(\d+)/m.exec(await firstOf(['/proc/meminfo']))?.[1]);
@@ -45,7 +44,7 @@ export async function readHostInfo(runtime: RuntimeInfo, rootDir: string): Promi
   return {
     info,
     cpus: cpus().length,
-    memoryBytes: memory.totalBytes,
+    memoryBytes: readNodeMemory().totalBytes,
     diskBytes: disk.blocks * disk.bsize,
     hugePages,
     wherryVersion: version,

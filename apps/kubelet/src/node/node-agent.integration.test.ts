@@ -1,5 +1,5 @@
 import { nodes, readyCondition } from '@wherry/api';
-import { RestClient } from '@wherry/client';
+import { Informer, RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { eventually } from '@wherry/harness/wait';
@@ -167,4 +167,32 @@ test('a node becomes Ready again when revisions go back', async () => {
   await ahead.close();
   void agent.run(done.signal);
   await eventually(async () => (await behind.get('moved')).status?.conditions !== undefined);
+});
+
+test('a watched node is not read in each round, and is still repaired', async () => {
+  const api = cluster.client.resource(nodes);
+  const counts = { requests: 0, rounds: 0 };
+  await using client = new RestClient(cluster.config, { observe: () => void counts.requests++ });
+  const observe = async () => {
+    counts.rounds++;
+    return { ...input, name: 'watched' };
+  };
+  const nowMs = Date.now();
+  const rest = { client, log, labels: {}, taints: [], now: () => nowMs, observe };
+  const agent = new NodeAgent({ ...rest, checkEveryMs: 5, reportEveryMs: Infinity });
+  const watch = new Informer(cluster.client, nodes);
+  const done = new AbortController();
+  onTestFinished(() => done.abort());
+  await agent.register(done.signal);
+  void watch.run(done.signal);
+  await watch.waitForSync();
+  void agent.run(done.signal, watch);
+  await eventually(() => expect(counts.rounds).toBeGreaterThan(counts.requests + 20));
+
+  const isRepaired = async () => expect(readyCondition(await api.get('watched'))?.status).toBe('True');
+  const status = { conditions: [{ type: 'Ready', status: 'Unknown' }] };
+  await api.patch('watched', { status }, { type: 'strategic', subresource: 'status' });
+  await eventually(isRepaired);
+  await api.delete('watched');
+  await eventually(isRepaired);
 });

@@ -2,8 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { nodes, isNodeReady, type Node, type NodeStatus, type Taint } from '@wherry/api';
 import { deepEqual, isAlreadyExists, isNotFound } from '@wherry/apimachinery';
 import { pause } from '@wherry/basics';
-import { formatTime, type RestClient } from '@wherry/client';
+import { formatTime, type Informer, type RestClient } from '@wherry/client';
 import type { Logger } from '../logger.ts';
+import { alignedDelayMs } from '../timers.ts';
 import {
   createNodeObject,
   nodeAnnotations,
@@ -26,7 +27,11 @@ export interface NodeAgentOptions {
   observe(): Promise<NodeStatusInput>;
 }
 
+type NodeWatch = Pick<Informer<Node>, 'state' | 'store'>;
+
 const retryMs = 1_000;
+/** A watch can be silent for minutes after the revisions of the store have gone back. */
+const trustWatchMs = 60_000;
 /**
  * Time after the start for which a node that was Ready stays Ready, while the kubelet sets up the pod network and lists
  * its containers.
@@ -43,6 +48,7 @@ export class NodeAgent {
   #stored: NodeStatus | undefined;
   #storedVersion = 0n;
   #writtenAtMs = 0;
+  #readAtMs = 0;
   #startedAtMs = 0;
   #waker = new AbortController();
 
@@ -70,19 +76,20 @@ export class NodeAgent {
     this.#waker.abort();
   }
 
-  async run(signal: AbortSignal): Promise<void> {
+  /** @param watch the informer of the own Node, which saves most reads of that object */
+  async run(signal: AbortSignal, watch?: NodeWatch): Promise<void> {
     this.#startedAtMs = this.#options.now();
     while (!signal.aborted) {
       // A change during the write ends the next pause.
       this.#waker = new AbortController();
       try {
-        await this.#writeIfChanged(signal);
+        await this.#writeIfChanged(signal, watch);
       } catch (error) {
         if (signal.aborted) return;
         this.#options.log.warn({ err: error }, 'node status not written');
         if (isNotFound(error)) await this.register(signal);
       }
-      await pause(this.#options.checkEveryMs, AbortSignal.any([signal, this.#waker.signal]));
+      await pause(alignedDelayMs(this.#options.checkEveryMs), AbortSignal.any([signal, this.#waker.signal]));
     }
   }
 
@@ -107,15 +114,12 @@ export class NodeAgent {
     return api.patch(input.name, patch, { type: 'strategic', signal });
   }
 
-  async #writeIfChanged(signal: AbortSignal): Promise<void> {
+  async #writeIfChanged(signal: AbortSignal, watch: NodeWatch | undefined): Promise<void> {
     const { client, now, reportEveryMs } = this.#options;
     const input = await this.#options.observe();
     const api = client.resource(nodes);
-    // The stored status is read each time, because the control plane sets conditions to Unknown when it has lost
-    // contact with the node.
-    const cached = await api.get(input.name, { resourceVersion: '0', signal });
-    // An older version comes from a cache that lags behind, or from a restored store. A consistent read suits both.
-    this.#keep(versionOf(cached) < this.#storedVersion ? await api.get(input.name, { signal }) : cached);
+    // The control plane sets conditions to Unknown when it has lost contact with the node.
+    if (!this.#isStoredCurrent(input.name, watch)) await this.#read(input.name, signal);
     const nowMs = now();
     const own = { address: input.addresses[0] ?? '', bootId: input.host.info.bootID };
     this.#otherHost.observe(this.#stored, own, nowMs);
@@ -144,6 +148,20 @@ export class NodeAgent {
     this.#keep(await api.patch(input.name, patch, options));
     this.#otherHost.observe(this.#stored, own, nowMs);
     this.#writtenAtMs = nowMs;
+  }
+
+  #isStoredCurrent(name: string, watch: NodeWatch | undefined): boolean {
+    if (watch?.state !== 'watching' || Math.abs(this.#options.now() - this.#readAtMs) >= trustWatchMs) return false;
+    const watched = watch.store.get(name);
+    return watched !== undefined && versionOf(watched) === this.#storedVersion;
+  }
+
+  async #read(name: string, signal: AbortSignal): Promise<void> {
+    const api = this.#options.client.resource(nodes);
+    const cached = await api.get(name, { resourceVersion: '0', signal });
+    // An older version comes from a cache that lags behind, or from a restored store. A consistent read suits both.
+    this.#keep(versionOf(cached) < this.#storedVersion ? await api.get(name, { signal }) : cached);
+    this.#readAtMs = this.#options.now();
   }
 
   /** Stores the status of the Node object for comparisons. */

@@ -3,6 +3,7 @@ import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
 import { pause } from '@wherry/basics';
 import { formatMicroTime, type RestClient } from '@wherry/client';
 import type { Logger } from '../logger.ts';
+import { alignedDelayMs } from '../timers.ts';
 
 export interface NodeLeaseOptions {
   readonly client: RestClient;
@@ -32,7 +33,7 @@ export async function keepNodeLeaseRenewed(options: NodeLeaseOptions, signal: Ab
       lease = undefined;
       waitMs = retryMs;
     }
-    await pause(waitMs, signal);
+    await pause(alignedDelayMs(waitMs), signal);
   }
 }
 

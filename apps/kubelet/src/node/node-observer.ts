@@ -24,12 +24,16 @@ export interface LocalNode {
   readonly imageService: ImageService;
 }
 
+/** By default, every third check of the status lists the images: every 30 seconds, as in upstream. */
+const maxImagesAgeMs = 25_000;
+
 /** Collects the data from which the status of the Node object is computed. */
 export class NodeObserver {
   readonly #options: KubeletOptions;
   readonly #local: LocalNode;
   readonly #availability: RuntimeAvailability;
   #images: readonly ContainerImage[] = [];
+  #imagesExpireAtMs = 0;
   readonly #reserved: NodeStatusInput['reserved'];
   /** The Node object of this node in the apiserver; undefined until it is registered. */
   node: Node | undefined;
@@ -61,7 +65,10 @@ export class NodeObserver {
     const { maxPods, port, podNetworkBackend } = this.#options;
     const hasRoutes = this.nodeNetwork !== undefined || podNetworkBackend === 'cni';
     const isNetworkReady = this.network !== undefined && this.network.problem === undefined && hasRoutes;
-    if (this.#availability.isUp) this.#images = await nodeImages(imageService);
+    if (this.#availability.isUp && performance.now() >= this.#imagesExpireAtMs) {
+      this.#images = await nodeImages(imageService);
+      this.#imagesExpireAtMs = performance.now() + maxImagesAgeMs;
+    }
     return {
       name,
       addresses,

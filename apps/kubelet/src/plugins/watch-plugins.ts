@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pause } from '@wherry/basics';
 import { ignoreMissing } from '../files.ts';
 import type { Logger } from '../logger.ts';
+import { alignedDelayMs } from '../timers.ts';
 import type { PluginHandlers } from './plugin-handler.ts';
 
 /** The directory is also read at this interval, because the watch does not cover subdirectories. */
@@ -39,7 +40,7 @@ export async function watchPlugins(
   while (!signal.aborted) {
     changed = new AbortController();
     await findSockets(dir).then(update, (err: unknown) => log.warn({ err, path: dir }, 'plugins not listed'));
-    await pause(rescanMs, AbortSignal.any([changed.signal, signal]));
+    await pause(alignedDelayMs(rescanMs), AbortSignal.any([changed.signal, signal]));
   }
 }
 

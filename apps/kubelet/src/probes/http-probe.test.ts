@@ -12,6 +12,8 @@ let requested: string[] = [];
 beforeAll(async () => {
   server = createServer(({ url = '' }, response) => {
     requested.push(url);
+    if (url === '/silent') return;
+    if (url === '/stalled') return void response.write('half');
     if (url === '/cut') return void response.write('half', () => response.destroy());
     if (url === '/endless') return void response.write('x'.repeat(20_000));
     const left = Number(url.slice(1));
@@ -113,4 +115,10 @@ test('an HTTPS hook falls back to HTTP, without its credentials', async () => {
     warning: expect.stringContaining('retry with HTTP succeeded'),
   });
   expect((await request)[0].headers).not.toHaveProperty('authorization');
+});
+
+test('the timeout ends a probe that waits for the headers or for the body', async () => {
+  const message = expect.stringContaining('context deadline exceeded (Client.Timeout exceeded while awaiting headers)');
+  expect(await probe('/silent', undefined, 0.05)).toEqual({ ok: false, message });
+  await expect(probe('/stalled', undefined, 2)).rejects.toThrow('reading the body: context deadline exceeded');
 });

@@ -1,9 +1,11 @@
 import type { IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import { request as httpsRequest, type RequestOptions } from 'node:https';
+import { connect } from 'node:net';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import type { HTTPGetAction } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
 import { kubernetesVersion } from '@wherry/build-info/kubernetes';
+import { timerDelayMs } from '../timers.ts';
 import { httpFallbackMessage, ProbeError, type ProbeOutcome } from './probe-state.ts';
 
 // An import of node:http would also load Node's WebSocket client, which needs 13 MB of memory even without probes.
@@ -20,6 +22,11 @@ const redirects = new Set([301, 302, 303, 307, 308]);
 const keyExchanges = 'X25519:P-256:P-384:P-521';
 /** TLS settings of all probes, created for the first HTTPS probe. */
 let secureContext: SecureContext | undefined;
+/** Each probe has its own connection, so it needs no agent. Without `defaultPort`, the header Host would end in ":80". */
+const httpOptions: RequestOptions = {
+  defaultPort: 80,
+  createConnection: ({ host, port }) => connect(Number(port), String(host)),
+};
 
 interface HttpResponse {
   readonly status: number;
@@ -46,12 +53,12 @@ export async function sendHttpProbe(
     Connection: 'close',
   };
   for (const header of httpHeaders) headers[header.name] = header.value;
-  const signal = AbortSignal.timeout(timeoutMs);
+  const deadlineMs = performance.now() + timeoutMs;
   // URL for messages. It contains the default port, as in Go, although the class URL removes it.
   let displayUrl = path.startsWith('/') ? origin + path : `${origin}/${path}`;
   let url = new URL(displayUrl);
   for (let requests = 1; ; requests += 1) {
-    const { status, location, body } = await get(url, displayUrl, headers, signal);
+    const { status, location, body } = await get(url, displayUrl, headers, deadlineMs - performance.now());
     const next = redirects.has(status) && location ? new URL(location, url) : undefined;
     if (next === undefined || next.hostname !== url.hostname) {
       if (status >= 200 && status < 300) return { ok: true, message: body };
@@ -92,22 +99,22 @@ async function get(
   url: URL,
   displayUrl: string,
   headers: Readonly<Record<string, string>>,
-  signal: AbortSignal,
+  timeoutMs: number,
 ): Promise<HttpResponse> {
   const isHttps = url.protocol === 'https:';
   const send = isHttps ? httpsRequest : httpRequest;
-  if (isHttps) secureContext ??= createSecureContext({ ecdhCurve: keyExchanges });
-  const tls = isHttps ? { secureContext, rejectUnauthorized: false } : {};
   let hasResponse = false;
+  let timer: NodeJS.Timeout | undefined;
   try {
     return await new Promise((resolve, reject) => {
-      const request = send(url, { headers, signal, agent: false, ...tls } as object, (response) => {
+      const request = send(url, { headers, ...(isHttps ? httpsOptions() : httpOptions) }, (response) => {
         hasResponse = true;
         readBody(response).then(
           (body) => resolve({ status: response.statusCode ?? 0, location: response.headers.location, body }),
           reject,
         );
       });
+      timer = setTimeout(() => request.destroy(timeoutError(hasResponse)), timerDelayMs(Math.ceil(timeoutMs))).unref();
       request.on('error', reject);
       // Without this listener, the status code 101 would end the request with neither a response nor an error.
       request.on('upgrade', ({ statusCode = 0 }, socket) => {
@@ -119,11 +126,22 @@ async function get(
   } catch (error) {
     if (hasResponse)
       throw new ProbeError(`Get "${displayUrl}": reading the body: ${(error as Error).message}`, { cause: error });
-    const reason = signal.aborted
-      ? 'context deadline exceeded (Client.Timeout exceeded while awaiting headers)'
-      : formatDialError(error);
-    throw new Error(`Get "${displayUrl}": ${reason}`, { cause: error });
+    throw new Error(`Get "${displayUrl}": ${formatDialError(error)}`, { cause: error });
+  } finally {
+    clearTimeout(timer);
   }
+}
+
+function httpsOptions(): RequestOptions & { readonly secureContext: SecureContext } {
+  secureContext ??= createSecureContext({ ecdhCurve: keyExchanges });
+  return { agent: false, secureContext, rejectUnauthorized: false };
+}
+
+/** Returns the message that Go would print. */
+function timeoutError(hasResponse: boolean): Error {
+  return new Error(
+    `context deadline exceeded${hasResponse ? '' : ' (Client.Timeout exceeded while awaiting headers)'}`,
+  );
 }
 
 function readBody(response: IncomingMessage): Promise<string> {

@@ -92,3 +92,23 @@ test('a period and an initial delay can be longer than a timer', async () => {
   await vi.advanceTimersByTimeAsync(2 * dayMs);
   expect(runs.toSorted()).toEqual(['liveness', 'readiness', 'readiness']);
 });
+
+test.each([
+  { name: 'successful requests', probe: { httpGet: { port: 80 } }, ok: true, wakeUps: 1 },
+  { name: 'failing requests', probe: { httpGet: { port: 80 } }, ok: false, wakeUps: 20 },
+  { name: 'commands', probe: { exec: { command: ['true'] } }, ok: true, wakeUps: 20 },
+])('20 probes that are $name need $wakeUps wake-ups in each period', async ({ probe, ok, wakeUps }) => {
+  let timesMs: number[] = [];
+  for (let count = 0; count < 20; count++) {
+    startProbes({ readinessProbe: { ...probe, periodSeconds: 1 } }, () => {
+      timesMs.push(performance.now());
+      return ok;
+    });
+    await vi.advanceTimersByTimeAsync(47);
+  }
+  await vi.advanceTimersByTimeAsync(10_000);
+  timesMs = [];
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(timesMs).toHaveLength(20);
+  expect(new Set(timesMs).size).toBe(wakeUps);
+});

@@ -3,7 +3,7 @@ import type { Clock, Timer } from '@wherry/client';
 import { expandVariables, processBudget } from '../env/expand.ts';
 import type { ObservedContainer } from '../pod/state/observed-pod.ts';
 import type { ProbeResults } from '../pod/state/pod-history.ts';
-import { maxTimerMs, timerDelayMs } from '../timers.ts';
+import { alignedDelayMs, maxTimerMs, timerDelayMs } from '../timers.ts';
 import {
   initialProbeState,
   isProbeDone,
@@ -45,11 +45,17 @@ type ReportedResults = Pick<ContainerStatus, 'started' | 'ready'>;
 /** Rejects if the probe could not be carried out. */
 type RunProbe = (target: ProbedContainer, probe: Probe) => Promise<ProbeOutcome>;
 
+interface ProbeClock extends Pick<Clock, 'after'> {
+  /** Changes a period slightly, so that several probes run together. */
+  align?(periodMs: number): number;
+}
+
 /** Number of attempts in one period to carry out a probe, as in upstream. */
 const maxAttempts = 3;
 
 /** Probes do not keep a stopping kubelet alive. */
-const backgroundTimers: Pick<Clock, 'after'> = {
+const backgroundTimers: ProbeClock = {
+  align: alignedDelayMs,
   after(delayMs, callback) {
     const timer = setTimeout(callback, delayMs).unref();
     return { cancel: () => clearTimeout(timer) };
@@ -59,11 +65,11 @@ const backgroundTimers: Pick<Clock, 'after'> = {
 /** Runs the probes of all containers periodically. The file probe-state.ts evaluates the outcomes. */
 export class Prober {
   readonly #run: RunProbe;
-  readonly #clock: Pick<Clock, 'after'>;
+  readonly #clock: ProbeClock;
   readonly #events: ProbeEvents;
   readonly #byId = new Map<string, RunningProbes>();
 
-  constructor(run: RunProbe, events: ProbeEvents, clock: Pick<Clock, 'after'> = backgroundTimers) {
+  constructor(run: RunProbe, events: ProbeEvents, clock: ProbeClock = backgroundTimers) {
     this.#run = run;
     this.#clock = clock;
     this.#events = events;
@@ -155,7 +161,12 @@ export class Prober {
   }
 
   #scheduleNext(running: RunningProbes, kind: ProbeKind): void {
-    this.#schedule(running, kind, (probeOf(running.target.container, kind)?.periodSeconds ?? 10) * 1000);
+    const { periodSeconds = 10, exec } = probeOf(running.target.container, kind) ?? {};
+    const periodMs = periodSeconds * 1000;
+    // Commands would slow each other down, and a container that fails a probe gets its whole time to recover.
+    const mayAlign = exec === undefined && running.states.get(kind)?.lastOutcome === true;
+    const alignedMs = mayAlign ? this.#clock.align?.(periodMs) : undefined;
+    this.#schedule(running, kind, alignedMs ?? periodMs);
   }
 
   async #runWithRetries(target: ProbedContainer, probe: Probe): Promise<ProbeOutcome> {

@@ -20,7 +20,7 @@ export async function openCgroupTree(
   pods: () => readonly Pod[],
 ): Promise<CgroupTree> {
   const { memoryBytes, diskBytes } = host;
-  const capacity = { cpuMilli: host.cpus * 1000, memoryBytes, diskBytes, pids: (await readProcessCount()).max };
+  const capacity = { cpuMilli: host.cpus * 1000, memoryBytes, diskBytes, pids: readProcessCount().max };
   const reserved = parseReserved(flags, capacity);
   const tree = new CgroupTree({
     cgroupRoot: parseCgroupRoot(flags.cgroupRoot),

@@ -30,7 +30,7 @@ export async function openLocalNode(
     owner: { home: flags.home || flags.rootDir, node: name },
     sandboxImage: flags.podInfraContainerImage,
     limits: {
-      memoryBytes: (await readNodeMemory()).totalBytes,
+      memoryBytes: readNodeMemory().totalBytes,
       lowestOomScore: lowestScore,
       // The same capability allows negative scores and higher limits.
       openFiles: await openFilesLimit(lowestScore < 0),

@@ -54,7 +54,7 @@ export function reclaimNodeResources(
     evicted: (reason) => parts.metrics.podEvicted(reason),
   });
   observer.evictions = evictions;
-  const every = (periodMs: number, task: () => Promise<unknown>, failure: string): Promise<void> =>
+  const every = (periodMs: number, task: () => unknown, failure: string): Promise<void> =>
     runPeriodically(periodMs, task, (error) => log.warn({ err: error }, failure), signal);
   return Promise.all([
     every(

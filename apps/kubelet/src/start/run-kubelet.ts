@@ -166,7 +166,7 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
     ownNode.run(signal),
     serviceInformer.run(signal),
     keepNodeLeaseRenewed({ client, log, node: lease, durationSeconds: flags.nodeLeaseDurationSeconds, now }, signal),
-    agent.run(signal),
+    agent.run(signal, ownNode),
     cluster.renewCertificates(),
     watchPlugins(`${flags.rootDir}/plugins_registry`, pluginHandlers, log, signal),
   ];

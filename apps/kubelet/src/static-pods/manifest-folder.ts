@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pod } from '@wherry/api';
@@ -116,7 +117,8 @@ export class ManifestFolder {
 
 /** As in upstream, subfolders and names that begin with a dot are skipped. */
 async function listManifests(path: string): Promise<string[]> {
-  const entry = await stat(path).catch(ignoreMissing);
+  // Most nodes have no such folder, and this call finds that out without another thread and without an exception.
+  const entry = statSync(path, { throwIfNoEntry: false });
   if (entry === undefined) return [];
   if (!entry.isDirectory()) return [path];
   await checkOnlyRootCanWrite(path);

@@ -3,6 +3,7 @@ import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
 import { pause } from '@wherry/basics';
 import { recordPodEvent } from '../events.ts';
 import { fullName, isStaticPod, staticPodAnnotations } from '../pod/state/pod-properties.ts';
+import { maxTimerMs } from '../timers.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import type { PodManager } from '../worker/pod-manager.ts';
 import type { PodWorker } from '../worker/pod-worker.ts';
@@ -58,7 +59,9 @@ export class MirrorPods {
       this.#waker = new AbortController();
       await this.#reconcileAll(signal);
       await pause(minPauseMs, signal);
-      await pause(periodMs, AbortSignal.any([signal, this.#waker.signal]));
+      const woken = AbortSignal.any([signal, this.#waker.signal]);
+      const hasWork = this.#mirrors.size > 0 || this.#manager.workers.some(({ pod }) => isStaticPod(pod));
+      await pause(hasWork ? periodMs : maxTimerMs, woken);
     }
   }
 

@@ -48,13 +48,14 @@ export class SummaryReader {
       found.push(await this.#readPod(pod, measured));
     }
     this.#rates.keepOnly(ids);
-    return { node: await this.#readNode(found, measured), pods: found };
+    return { node: this.#readNode(found, measured), pods: found };
   }
 
-  async #readNode(pods: readonly FullPodSummary[], measured: Measured): Promise<NodeSummary> {
+  #readNode(pods: readonly FullPodSummary[], measured: Measured): NodeSummary {
     const { nowMs, time, nodeFs, imageFs } = measured;
-    const [memory, faults, processes] = await Promise.all([readNodeMemory(), readPageFaults(), readProcessCount()]);
-    const { availableBytes, usageBytes, workingSetBytes, rssBytes } = memory;
+    const faults = readPageFaults();
+    const processes = readProcessCount();
+    const { availableBytes, usageBytes, workingSetBytes, rssBytes } = readNodeMemory();
     const nanoseconds = Math.round(readCpuSeconds() * 1e9);
     const startTime = new Date(nowMs - uptime() * 1000).toISOString();
     const fs = fsUsage(imageFs, time);

@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { numberAfter, readRootCpuSeconds, readRootMemory } from '../cgroups/cgroup-usage.ts';
 
@@ -39,9 +39,9 @@ export function parseMeminfo(text: string): NodeMemory {
  * Reads the memory usage of this node. If the node is a container, as with Docker Compose, the container's memory limit
  * is its total memory.
  */
-export async function readNodeMemory(root = ''): Promise<NodeMemory> {
-  const machine = parseMeminfo(await readFile(`${root}/proc/meminfo`, 'utf8'));
-  const container = await readRootMemory(root);
+export function readNodeMemory(root = ''): NodeMemory {
+  const machine = parseMeminfo(readFileSync(`${root}/proc/meminfo`, 'utf8'));
+  const container = readRootMemory(root);
   if (container === undefined || container.limitBytes >= machine.totalBytes) return machine;
   const { limitBytes, memoryBytes, workingSetBytes, rssBytes } = container;
   return {
@@ -54,17 +54,15 @@ export async function readNodeMemory(root = ''): Promise<NodeMemory> {
 }
 
 /** Returns the number of page faults on this host since its start. */
-export async function readPageFaults(): Promise<{ readonly pageFaults: number; readonly majorPageFaults: number }> {
-  const text = await readFile('/proc/vmstat', 'utf8');
+export function readPageFaults(): { readonly pageFaults: number; readonly majorPageFaults: number } {
+  const text = readFileSync('/proc/vmstat', 'utf8');
   return { pageFaults: numberAfter('pgfault', text), majorPageFaults: numberAfter('pgmajfault', text) };
 }
 
 /** Returns the number of processes and threads on this host, and the maximum. */
-export async function readProcessCount(): Promise<{ readonly running: number; readonly max: number }> {
-  const read = (file: string): Promise<string> => readFile(`/proc/${file}`, 'utf8');
-  const [load = '', ...limits] = await Promise.all(
-    ['loadavg', 'sys/kernel/pid_max', 'sys/kernel/threads-max'].map(read),
-  );
+export function readProcessCount(): { readonly running: number; readonly max: number } {
+  const read = (file: string): string => readFileSync(`/proc/${file}`, 'utf8');
+  const [load = '', ...limits] = ['loadavg', 'sys/kernel/pid_max', 'sys/kernel/threads-max'].map(read);
   return { running: Number(/\/(\d+) /.exec(load)?.[1] ?? 0), max: Math.min(...limits.map(Number)) };
 }
 

@@ -39,7 +39,7 @@ export async function readCadvisorMetrics(parts: StatsSources, pods: readonly Po
     cores: cpus().length,
     cpuSeconds: readCpuSeconds(),
     bootedAtMs: now() - uptime() * 1000,
-    memory: await readNodeMemory(),
+    memory: readNodeMemory(),
     interfaces: readNetworkStats('self'),
     filesystems: await readFilesystems([rootDir, imageFsPath]),
     containerDevice: findFilesystemDevice(imageFsPath) ?? '',

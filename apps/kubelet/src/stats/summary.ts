@@ -47,11 +47,11 @@ export async function readResourceSummary(parts: StatsSources, pods: readonly Po
     // The files of a pod are read synchronously. Other requests are served between two pods.
     await new Promise(setImmediate);
   }
-  return { node: await nodeSummary(parts.nodeName, time), pods: summaries };
+  return { node: nodeSummary(parts.nodeName, time), pods: summaries };
 }
 
-async function nodeSummary(nodeName: string, time: string): Promise<ResourceSummary['node']> {
-  const { availableBytes, usageBytes, workingSetBytes, rssBytes } = await readNodeMemory();
+function nodeSummary(nodeName: string, time: string): ResourceSummary['node'] {
+  const { availableBytes, usageBytes, workingSetBytes, rssBytes } = readNodeMemory();
   return {
     nodeName,
     cpu: { time, usageCoreNanoSeconds: Math.round(readCpuSeconds() * 1e9) },

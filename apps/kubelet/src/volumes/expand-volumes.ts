@@ -4,6 +4,7 @@ import { pause } from '@wherry/basics';
 import { type EventRecorder, formatTime, type RestClient } from '@wherry/client';
 import { recordPodEvent } from '../events.ts';
 import type { Logger } from '../logger.ts';
+import { alignedDelayMs } from '../timers.ts';
 import { applySizeLimit } from './disk/size-limit.ts';
 import { failedPatch, finishedPatch, waitsForNode } from './objects/claim-status.ts';
 import type { VolumeManager } from './volume-manager.ts';
@@ -36,7 +37,7 @@ export async function keepVolumesExpanded(
         );
       }
     }
-    await pause(checkEveryMs, signal);
+    await pause(alignedDelayMs(checkEveryMs), signal);
   }
 }
 

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Cidr, cidrContains, familyOf, mustParseIp, runProgram } from '@wherry/basics';
 import type { PluginResult } from '@wherry/cni';
@@ -11,6 +10,7 @@ import { AddressAllocator } from './address-allocator.ts';
 import type { ChainedPlugins } from './chained-plugins.ts';
 import { builtInNetwork, restoreHostLocal, writeCniConfiguration } from './cni-configuration.ts';
 import { addressArguments, runIpBatch, runIpBatchInside } from './ip-commands.ts';
+import { isLinkConfigured, linkExists } from './link-state.ts';
 import type { NodeNetworkBackend } from './network-settings.ts';
 import { podNetworkNames } from './pod-network-names.ts';
 import { gatewayOf, macFromIp, mustParsePodRange, type PodRange } from './pod-range.ts';
@@ -110,10 +110,13 @@ export class BridgeNetwork implements PodNetwork {
     const mac = macFromIp(gatewayOf(this.#cidrs[0]!));
     if (!linkExists(bridgeName)) await runIpBatch([`link add ${bridgeName} address ${mac} type bridge`]);
     if (families.includes(6)) for (const sysctl of ipv6Sysctls(bridgeName)) await setSysctl(...sysctl, log);
-    await runIpBatch([
-      ...this.#cidrs.map((cidr) => `addr replace ${addressArguments(gatewayOf(cidr), cidr.prefix, bridgeName)}`),
-      `link set ${bridgeName} mtu ${mtu()} up`,
-    ]);
+    const gateways = this.#cidrs.map((cidr) => `${gatewayOf(cidr)}/${cidr.prefix}`);
+    if (!isLinkConfigured(bridgeName, gateways, mtu())) {
+      await runIpBatch([
+        ...this.#cidrs.map((cidr) => `addr replace ${addressArguments(gatewayOf(cidr), cidr.prefix, bridgeName)}`),
+        `link set ${bridgeName} mtu ${mtu()} up`,
+      ]);
+    }
     await enableForwarding(families, log);
     // route_localnet makes host ports available on 127.0.0.1.
     if (families.includes(4)) await setSysctl(`net/ipv4/conf/${bridgeName}/route_localnet`, '1', log);
@@ -239,11 +242,4 @@ export function isOnBridge(sandbox: SandboxKey): boolean {
 /** Returns the name of a sandbox's network interface on the host, which can have at most 15 characters. */
 export function hostInterfaceName(sandbox: SandboxKey): string {
   return `wh${createHash('sha256').update(sandboxKeyText(sandbox)).digest('hex').slice(0, 12)}`;
-}
-
-/** Reports whether a network interface exists. It reads /proc, because /sys may belong to another network namespace. */
-function linkExists(name: string): boolean {
-  return readFileSync('/proc/net/dev', 'utf8')
-    .split('\n')
-    .some((line) => line.trimStart().startsWith(`${name}:`));
 }

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runProgram } from '@wherry/basics';
@@ -11,7 +11,7 @@ const ipv6Devices = 'net/ipv6/conf';
 /** Sets a sysctl, such as `net/ipv4/ip_forward`, unless it already has the value. */
 export async function setSysctl(name: string, value: string, log: Logger): Promise<void> {
   const path = join('/proc/sys', name);
-  const before = (await readFile(path, 'utf8')).trim();
+  const before = readFileSync(path, 'utf8').trim();
   if (before === value) return;
   await writeFile(path, value);
   log.info({ name: name.replaceAll('/', '.'), before, value }, 'sysctl set');

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import type { Node } from '@wherry/api';
 import { familyOf, pause } from '@wherry/basics';
 import type { Logger } from '../../../logger.ts';
+import { alignedDelayMs } from '../../../timers.ts';
 import { runIpBatch } from '../ip-commands.ts';
 import { podNetworkNames, vxlanOverhead, wireguardOverhead } from '../pod-network-names.ts';
 import { minMtu, type NodeNetworkBackend } from '../network-settings.ts';
@@ -334,7 +335,7 @@ export class NodeNetwork {
   async #pause(ms: number, signal: AbortSignal): Promise<void> {
     const waker = new AbortController();
     this.#wake = () => waker.abort();
-    await pause(ms, AbortSignal.any([signal, waker.signal]));
+    await pause(alignedDelayMs(ms), AbortSignal.any([signal, waker.signal]));
   }
 }
 

@@ -33,8 +33,8 @@ interface IdentityRecord {
   readonly store?: OwnStore | undefined;
 }
 
-/** The time of the last write to the store is saved only this often, to spare the disk. */
-const saveEveryMs = 60_000;
+/** The time of the last write to the store is saved only with every sixth renewal of the Lease, to spare the disk. */
+const saveEveryMs = 55_000;
 
 /** The form of the uids that an apiserver assigns. Those of static pods have no dashes. */
 const apiUid = /^[0-9a-f]{8}-[0-9a-f-]{27}$/;

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { link, mkdir, mkdtemp, readFile, rm, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { namespaces, nodes, pods, services } from '@wherry/api';
@@ -192,21 +192,6 @@ describe('with two stores of one cluster', () => {
     restoredStore = { ...storeOn('b', ['two', 'one']), ageMs: 0 };
     expect(await reconnectTo(restored)).toBe('accepted');
     expect(identity.problem).toBeUndefined();
-  });
-
-  test('a new time is saved in the same file, and another store replaces the file', async () => {
-    const path = join(rootDir, 'cluster-identity.json');
-    await (await startKubelet([original])).identity.noteWrite();
-    const first = await readFile(path, 'utf8');
-    const sameFile = `${path}.link`;
-    await link(path, sameFile);
-    await (await startKubelet([original])).identity.noteWrite();
-    const second = await readFile(sameFile, 'utf8');
-    expect(second).not.toBe(first);
-    restoredStore = { ...restoredStore, ageMs: 0 };
-    await startKubelet([restored]);
-    expect(await readFile(path, 'utf8')).toContain('"id":"b"');
-    expect(await readFile(sameFile, 'utf8')).toBe(second);
   });
 
   test('a kubelet follows a restore, and refuses the old store if that returns', async () => {

@@ -1,4 +1,4 @@
-import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Pod } from '@wherry/api';
 import type { KubeList, StoreIdentity } from '@wherry/apimachinery';
@@ -33,8 +33,8 @@ interface IdentityRecord {
   readonly store?: OwnStore | undefined;
 }
 
-/** The time of the last write to the store is saved only with every sixth renewal of the Lease, to spare the disk. */
-const saveEveryMs = 55_000;
+/** The time of the last write to the store is saved only this often, to spare the disk. */
+const saveEveryMs = 60_000;
 
 /** The form of the uids that an apiserver assigns. Those of static pods have no dashes. */
 const apiUid = /^[0-9a-f]{8}-[0-9a-f-]{27}$/;
@@ -155,7 +155,7 @@ export class ClusterIdentity {
       const own = this.#own;
       if (JSON.stringify(own) === JSON.stringify(this.#saved)) return;
       try {
-        await writeRecord(this.#path, `${JSON.stringify(own)}\n`);
+        await writeFileAtomically(this.#path, `${JSON.stringify(own)}\n`);
         this.#saved = own;
       } catch (err) {
         this.#options.log.warn({ path: this.#path, err }, 'cluster not recorded');
@@ -186,18 +186,6 @@ export class ClusterIdentity {
       this.#options.log.error({ server, cluster: this.#own?.uid, reason }, 'apiserver belongs to another cluster');
     this.#refusals.set(server, reason);
   }
-}
-
-/**
- * A new time is written in place, which costs the disk one page instead of about eight. Only digits change, so even an
- * interrupted write leaves a valid record.
- */
-async function writeRecord(path: string, text: string): Promise<void> {
-  const withoutTime = (record: string): string => record.replace(/"writtenAtMs":\d+/, '');
-  const before = await readFile(path, 'utf8').catch(ignoreMissing);
-  if (before?.length === text.length && withoutTime(before) === withoutTime(text))
-    await writeFile(path, text, { flag: 'r+', flush: true });
-  else await writeFileAtomically(path, text);
 }
 
 function isValidRecord({ version, store }: IdentityRecord): boolean {

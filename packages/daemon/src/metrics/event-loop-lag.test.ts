@@ -10,6 +10,7 @@ test('the event loop is sampled from the first scrape until five minutes after t
   const delays = Object.assign(createHistogram(), {
     enable: () => (isSampling = true),
     disable: () => (isSampling = false),
+    [Symbol.dispose]: vi.fn(),
   });
   const registry = new Registry();
   sampleLagWhileScraped(registry, () => delays);

@@ -1,11 +1,11 @@
-import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
+import { type ELDHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
 import { Gauge, type Registry } from 'prom-client';
 
 const resolutionMs = 200;
 /** Prometheus regards a series as ended after this time without a scrape. */
 const maxUnreadMs = 5 * 60_000;
 
-const statistics: Readonly<Record<string, (delaysNs: IntervalHistogram) => number>> = {
+const statistics: Readonly<Record<string, (delaysNs: ELDHistogram) => number>> = {
   min: ({ min }) => min,
   max: ({ max }) => max,
   mean: ({ mean }) => mean,
@@ -20,7 +20,7 @@ const statistics: Readonly<Record<string, (delaysNs: IntervalHistogram) => numbe
  * scraped. Each sample wakes the process.
  */
 export function sampleLagWhileScraped(registry: Registry, monitor = monitorEventLoopDelay): void {
-  let sampling: { delaysNs: IntervalHistogram; timeout: NodeJS.Timeout } | undefined;
+  let sampling: { delaysNs: ELDHistogram; timeout: NodeJS.Timeout } | undefined;
   const stop = (): void => {
     sampling?.delaysNs.disable();
     sampling = undefined;

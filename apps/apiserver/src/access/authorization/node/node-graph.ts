@@ -9,8 +9,8 @@ import {
 } from '@wherry/api';
 import { objectsReferencedByPod, referenceKey, secretsOfPersistentVolume } from './pod-references.ts';
 
-/** Estimated memory of one reference of a pod, in addition to its text. */
-const referenceBytes = 80;
+/** Estimated memory of one reference of a pod, with a long namespace. */
+const referenceBytes = 250;
 
 interface BoundVolume {
   /** The key of the bound PersistentVolumeClaim (see referenceKey). */
@@ -127,8 +127,8 @@ export class NodeGraph {
 
   #countPod(record: string, change: number): void {
     const [node, ...references] = JSON.parse(record) as [string, ...string[]];
-    // The text of a reference is in the record, and may be in `#byNode` again.
-    this.#podBytes += change * (2 * record.length + references.length * referenceBytes);
+    // Very long names need more: they are in the record, and again in the entries of `#byNode`.
+    this.#podBytes += change * Math.max(references.length * referenceBytes, 3 * record.length);
     for (const reference of references) this.#count(node, reference, change);
   }
 

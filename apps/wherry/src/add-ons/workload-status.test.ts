@@ -66,3 +66,11 @@ test('a missing image ends the wait early, but not before the kubelet has looked
   await waitForPodReadyAt(30_000);
   await expect(waitForPodReadyAt(300_000)).rejects.toThrow('ErrImageNeverPull');
 });
+
+test('a wait for one pod ends when the first pod is ready', async () => {
+  let reads = 0;
+  const get = async () => deployment({ observedGeneration: 2, replicas: 2, readyReplicas: reads++ });
+  const client = { resource: () => ({ get, list: async () => ({ items: [] }) }) };
+  await waitForWorkloads(client as never, [deployment({})], { timeoutMs: 600_000, enoughPods: 1 });
+  expect(reads).toBe(2);
+});

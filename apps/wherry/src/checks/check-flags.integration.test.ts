@@ -1,8 +1,9 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
-import { type DaemonName, daemonNames } from '../config/extra-args.ts';
+import { type DaemonName, daemonNames, evictionFlag } from '../config/extra-args.ts';
 import { singleHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { temporaryFolder } from '../testing/temporary-folder.ts';
@@ -25,6 +26,16 @@ function check(daemons: readonly DaemonName[], name: string, value: string): Pro
 test('all daemons accept valid flags on a host that has no certificates yet', async () => {
   await check(daemonNames, 'v', '2');
   expect(readdirSync(paths.home)).toEqual([]);
+}, 180_000);
+
+test('the eviction flag of named clusters starts no process, but another value does', async () => {
+  const started = vi.fn();
+  subscribe('child_process', started);
+  onTestFinished(() => void unsubscribe('child_process', started));
+  await check(['kubelet'], evictionFlag.name, evictionFlag.value);
+  expect(started).toHaveBeenCalledTimes(0);
+  await check(['kubelet'], evictionFlag.name, 'memory.available<200Mi');
+  expect(started).toHaveBeenCalledTimes(1);
 }, 180_000);
 
 test.each<[DaemonName, string, string, string]>([

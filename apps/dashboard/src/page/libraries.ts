@@ -35,10 +35,12 @@ const thirdParty = {
 const ownPackages = {
   '@wherry/api/affinity-terms': '/packages/api/src/logic/affinity-terms.ts',
   '@wherry/api/ingress-certificates': '/packages/api/src/logic/ingress-certificates.ts',
+  '@wherry/api/load-balancer-add-on': '/packages/api/src/logic/load-balancer-add-on.ts',
   '@wherry/api/pod-logic': '/packages/api/src/logic/pod-logic.ts',
   '@wherry/api/rbac': '/packages/api/src/logic/rbac.ts',
   '@wherry/api/volume-usage': '/packages/api/src/logic/volume-usage.ts',
   '@wherry/apimachinery': '/packages/apimachinery/src/index.ts',
+  '@wherry/apimachinery/managed-fields': '/packages/apimachinery/src/managed-fields/index.ts',
   '@wherry/apimachinery/metadata-fields': '/packages/apimachinery/src/metadata-fields.ts',
   '@wherry/basics/compare': '/packages/basics/src/compare.ts',
   '@wherry/basics/duration': '/packages/basics/src/duration.ts',

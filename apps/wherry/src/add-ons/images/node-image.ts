@@ -1,9 +1,7 @@
-import { existsSync, statSync } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
+import { createReadStream, existsSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { type HostFile, librariesOf, mountNodejsLabel, nodejsFiles } from '@wherry/basics/nodejs-files';
-import { type Layer, type NewImage, toLayer } from '@wherry/cri/write-archive';
-import { pack } from 'tar-stream';
+import { type Layer, layerOfFiles, type NewImage, type TarFile } from '@wherry/cri/write-archive';
 import { findOnPath } from '../../host/packages.ts';
 import { contentLabel, type HostRuntime, wherryLabel } from '../../runtimes/host-runtime.ts';
 
@@ -97,14 +95,16 @@ async function buildImage(image: NodeImage, base: Layer | undefined): Promise<Ne
   };
 }
 
-/** All users can read the files of the layer. Their time is fixed, so that equal files give equal digests. */
-async function layerOf(files: readonly ImageFile[]): Promise<Layer> {
-  const archive = pack();
-  for (const file of files) {
-    const isProgram = 'source' in file && ((await stat(file.source)).mode & 0o100) !== 0;
-    const header = { name: relative('/', file.target), mode: isProgram ? 0o755 : 0o644, mtime: new Date(0) };
-    archive.entry(header, 'source' in file ? await readFile(file.source) : file.data);
-  }
-  archive.finalize();
-  return toLayer(Buffer.concat(await Array.fromAsync(archive as AsyncIterable<Buffer>)));
+function layerOf(files: readonly ImageFile[]): Promise<Layer> {
+  return layerOfFiles(files.map(toTarFile));
+}
+
+/** All users can read the file. */
+function toTarFile(file: ImageFile): TarFile {
+  const name = relative('/', file.target);
+  if ('data' in file) return { name, bytes: file.data.length, read: () => [file.data] };
+  const { mode, size } = statSync(file.source);
+  const isProgram = (mode & 0o100) !== 0;
+  const read = () => createReadStream(file.source, { highWaterMark: 2 ** 20 });
+  return { name, mode: isProgram ? 0o755 : 0o644, bytes: size, read };
 }

@@ -5,6 +5,7 @@ import { openStore, type PeerTls, type Storage, type Store } from '@wherry/store
 import { endFirstStart, isStoreMissing } from '@wherry/store/first-start';
 import { openExternalEtcd } from './external-etcd.ts';
 import type { storeFlags } from './flags.ts';
+import { leasesPrefix } from './leases-prefix.ts';
 import { type EmbeddedStoreOptions, embeddedStoreOptions } from './member-options.ts';
 import { createGrpcObserver, etcdMetrics, createStoreObserver } from './observe-store.ts';
 
@@ -76,7 +77,10 @@ async function openMember(flags: Flags, log: Logger, metrics: Registry): Promise
     name,
     clientUrls,
     ...(cluster === undefined ? {} : { cluster: { ...cluster, peerTls } }),
-    ...(flags.etcdQuotaBackendBytes === 0 ? {} : { limits: { quotaBytes: flags.etcdQuotaBackendBytes } }),
+    limits: {
+      renewalPrefixes: [leasesPrefix],
+      ...(flags.etcdQuotaBackendBytes === 0 ? {} : { quotaBytes: flags.etcdQuotaBackendBytes }),
+    },
     log,
     onFailure: failure.reject,
     observer: createStoreObserver(metrics),

@@ -26,7 +26,8 @@ export const defaultLimits: Limits = {
   watchQueueBytes: 64 << 20,
   quotaBytes: 8 * 2 ** 30,
   cacheBytes: 4 << 20,
-  flushAfterMs: 60_000,
+  flushAfterMs: 100,
+  renewalPrefixes: [],
   flushBytes: 1 << 20,
 };
 

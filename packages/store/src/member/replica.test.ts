@@ -8,14 +8,51 @@ import { openStore } from './open.ts';
 async function openAtRest() {
   const clock = new ManualClock();
   const dataDirectory = new MemoryDataDirectory();
-  const store = await openStore({ dataDirectory, clock });
+  const store = await openStore({ dataDirectory, clock, limits: { renewalPrefixes: ['/a'] } });
   onTestFinished(() => store[Symbol.asyncDispose]());
   const pass = (ms: number) => clock.pass(ms, () => store.stats().proposalsPending > 0);
+  await write(store, put('/a', '0'), put('/b', '0'));
   await pass(120_000);
   return { store, clock, dataDirectory, pass };
 }
 
-test('each rare write is one write to the log, and the state follows once a minute', async () => {
+test.each([
+  { syncMs: 1, flushes: 10 },
+  { syncMs: 200, flushes: 3 },
+])('with syncs of $syncMs ms, ten writes in 10 s flush the state $flushes times', async ({ syncMs, flushes }) => {
+  const clock = new ManualClock();
+  const dataDirectory = new MemoryDataDirectory();
+  await using store = await openStore({ dataDirectory, clock });
+  const { state } = dataDirectory;
+  const write = state.batch.bind(state);
+  const flush = vi.spyOn(state, 'batch').mockImplementation((operations, options) => {
+    clock.advance(syncMs);
+    return write(operations, options);
+  });
+  for (let second = 0; second < 10; second++) {
+    await store.txn({ compares: [], success: [{ type: 'put', key: '/a', value: Buffer.from('1') }] });
+    await clock.pass(1_000, () => store.stats().proposalsPending > 0);
+  }
+  expect(flush).toHaveBeenCalledTimes(flushes);
+});
+
+test.each([
+  { what: 'an update', operation: put('/b', '1') },
+  { what: 'a new key with the prefix of renewals', operation: put('/a2', '1') },
+  { what: 'a deletion with the prefix of renewals', operation: { type: 'delete', key: '/a' } as const },
+])('$what survives a power failure that also damages the end of the log', async ({ operation }) => {
+  const { store, dataDirectory, pass } = await openAtRest();
+  vi.spyOn(dataDirectory.log, 'batch').mockResolvedValue();
+  vi.spyOn(dataDirectory, 'writeAcknowledged').mockReturnValue();
+  await write(store, put('/a', '1'));
+  const { revision } = await write(store, operation);
+  // The clock also advances during a flush, so the disk counts as slow.
+  await pass(15_000);
+  await using again = await openStore({ dataDirectory: dataDirectory.powerCut() });
+  expect(await again.currentRevision()).toBe(revision);
+});
+
+test('each renewal is one write to the log, and the state follows once a minute', async () => {
   const { store, dataDirectory, pass } = await openAtRest();
   const logWrites = vi.spyOn(dataDirectory.log, 'batch');
   const stateWrites = vi.spyOn(dataDirectory.state, 'batch');

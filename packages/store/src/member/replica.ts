@@ -27,10 +27,12 @@ export interface ReplicaLimits extends WatchLimits {
   /** The size of the cache of recent values. */
   cacheBytes: number;
   /**
-   * The time that applied changes wait before they are written to disk. After a crash, changes that were not written
-   * are applied again from the log.
+   * The time that applied changes wait before they are written to disk. On a slow disk they wait longer. After a crash,
+   * changes that were not written are applied again from the log.
    */
   flushAfterMs: number;
+  /** Prefixes of keys that are updated all the time as a sign of life. Their updates wait for up to a minute. */
+  renewalPrefixes: readonly string[];
   /** The size of the waiting changes above which they are written to disk immediately. */
   flushBytes: number;
 }
@@ -59,6 +61,11 @@ export interface ReplicaConfig {
 /** The size of unflushed changes above which applying waits for the disk. */
 const maxUnflushedBytes = 64 << 20;
 const trimPerFlush = 2000;
+/** Changes wait this many times as long as the last flush took. That leaves a slow disk to the log, for which clients wait. */
+const slowFlushFactor = 20;
+const maxSlowFlushDelayMs = 10_000;
+/** The time that renewals wait, and entries that change no key. */
+const flushAtRestMs = 60_000;
 
 /**
  * The state machine of a raft member. Committed entries are already durable in the log, so it applies them in memory,
@@ -79,7 +86,9 @@ export class Replica implements StateMachine {
   /** The last operation on the disk of the state. The next one waits for it, so that only one runs at a time. */
   #diskWork: Promise<unknown> = Promise.resolve();
   #flushTimer: { cancel(): void } | undefined;
+  #atRestTimer: { cancel(): void } | undefined;
   #flushQueued = false;
+  #lastFlushTookMs = 0;
   /** The last log entry that is part of the state on disk. */
   #flushed: SnapshotMetadata;
   #failure: unknown;
@@ -128,8 +137,7 @@ export class Replica implements StateMachine {
     // up.
     if (events.length > 0) this.watchers.publish(this.#state.revision, events);
     for (const [sequence, answers] of answered) this.#config.onAnswered(sequence, answers);
-    if (this.#disk.bytes > this.#config.limits.flushBytes) this.#queueFlush();
-    else this.#flushTimer ??= this.#config.clock.after(this.#config.limits.flushAfterMs, () => this.#flushAtRest());
+    this.#scheduleFlush(events);
     this.#flushToTrim();
     if (this.#disk.bytes > maxUnflushedBytes) return this.flush().then(() => undefined);
   }
@@ -201,7 +209,7 @@ export class Replica implements StateMachine {
   /** Writes all applied changes to disk. */
   async close(): Promise<void> {
     this.#closed = true;
-    this.#flushTimer?.cancel();
+    this.#cancelTimers();
     // Changes that do not reach the disk are still in the log.
     if (this.#failure === undefined) await this.flush().catch(() => undefined);
     await this.#discardReceived();
@@ -258,7 +266,28 @@ export class Replica implements StateMachine {
     this.#config.onClusterChanged();
   }
 
-  /** A store that has not reached `flushBytes` in time has too few writes to gain from its cache. */
+  #scheduleFlush(events: readonly WatchEvent[]): void {
+    const { clock, limits } = this.#config;
+    const isRenewal = ({ type, kv, previous }: WatchEvent): boolean =>
+      type === 'put' && previous !== undefined && limits.renewalPrefixes.some((prefix) => kv.key.startsWith(prefix));
+    if (this.#disk.bytes > limits.flushBytes) this.#queueFlush();
+    else if (events.every(isRenewal)) this.#atRestTimer ??= clock.after(flushAtRestMs, () => this.#flushAtRest());
+    else this.#flushTimer ??= clock.after(this.#flushDelayMs(), () => this.#queueFlush());
+  }
+
+  #flushDelayMs(): number {
+    const forSlowDiskMs = Math.min(this.#lastFlushTookMs * slowFlushFactor, maxSlowFlushDelayMs);
+    return Math.max(this.#config.limits.flushAfterMs, forSlowDiskMs);
+  }
+
+  #cancelTimers(): void {
+    this.#flushTimer?.cancel();
+    this.#flushTimer = undefined;
+    this.#atRestTimer?.cancel();
+    this.#atRestTimer = undefined;
+  }
+
+  /** A store at rest has too few writes to gain from its cache. */
   #flushAtRest(): void {
     this.#values.clearCache();
     this.#queueFlush();
@@ -273,19 +302,20 @@ export class Replica implements StateMachine {
 
   async #flush(): Promise<void> {
     this.#flushQueued = false;
-    this.#flushTimer?.cancel();
-    this.#flushTimer = undefined;
+    this.#cancelTimers();
     this.#throwIfFailed();
     const trimmed = this.#trim();
     const { appliedIndex } = this.#state;
     if (appliedIndex === this.#flushed.index && !trimmed) return;
     const metadata = snapshotMetadataOf(this.#state);
+    const startMs = this.#config.clock.nowMs();
     try {
       await this.#disk.flush(this.#journal.writeSummary(this.#state));
     } catch (error) {
       this.#fail(error);
       throw error;
     }
+    this.#lastFlushTookMs = this.#config.clock.nowMs() - startMs;
     this.#flushed = metadata;
     this.#flushToTrim();
   }

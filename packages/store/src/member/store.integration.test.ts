@@ -294,7 +294,7 @@ test('continues an interrupted removal of compacted versions', async () => {
 
 test('a record that is damaged while the store is open cannot be read', async () => {
   const dataDirectory = new MemoryDataDirectory();
-  await using store = await openStore({ dataDirectory, limits: { cacheBytes: 0, flushAfterMs: 0 } });
+  await using store = await openStore({ dataDirectory, limits: { cacheBytes: 0 } });
   const { revision } = await write(store, put('/a', 'right'));
   await until(() => dataDirectory.state.getSync(changeKey(revision, 0)) !== undefined);
   (dataDirectory.state.getSync(changeKey(revision, 0)) as Buffer).write('wrong', 50);

@@ -1,6 +1,7 @@
 import { StorageError, type KeyValue, type Storage, type WatchEvent } from '@wherry/store';
 import type { CacheHub, WriteObserver } from '../hub.ts';
 import { isTimeSliceOver, nextTimeSlice } from '../../event-loop/time-slices.ts';
+import { leasesPrefix } from '../../storage/leases-prefix.ts';
 import { decodeWriteMoments, encodeWriteMoments } from './time-record.ts';
 import { WriteTimeline, type WriteMoment } from './timeline.ts';
 
@@ -32,7 +33,6 @@ const maxPending = 1_000;
 const maxAttempts = 10;
 /** An idle cluster only renews Leases. Their times are not worth a write until there are this many moments. */
 const leaseMomentsPerRecord = 200;
-const leasesPrefix = '/registry/leases.coordination.k8s.io/';
 
 /** A moment that is not stored yet. */
 interface PendingMoment extends WriteMoment {

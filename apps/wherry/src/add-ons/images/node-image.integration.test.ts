@@ -27,7 +27,7 @@ test('images without Node.js are small, share one load, and are loaded again onl
   const loadedNames = loads.map((images) => images.flatMap(({ names }) => names));
   expect(loadedNames).toEqual([['wherry/a:1', 'wherry/b:1'], ['wherry/b:1']]);
   const { layers, configuration } = loads[0]![0]!;
-  expect(layers.map(({ data }) => data.length)).toEqual([2048]);
+  expect(layers.map(({ bytes }) => bytes)).toEqual([2048]);
   expect(configuration.Labels).toMatchObject({ [mountNodejsLabel]: 'true' });
 });
 
@@ -35,7 +35,7 @@ test('images that include Node.js share its layer, and ask for no mounts', async
   const loads: NewImage[][] = [];
   await ensureNodeImages(recordingRuntime(loads), [imageOf('a'), imageOf('b')], 'included');
   const [first, second] = loads.flat() as [NewImage, NewImage];
-  expect(first.layers[0]?.data.length).toBeGreaterThan(statSync(process.execPath).size);
+  expect(first.layers[0]?.bytes).toBeGreaterThan(statSync(process.execPath).size);
   expect(second.layers[0]?.hash).toBe(first.layers[0]?.hash);
   expect(first.configuration.Labels).toMatchObject({ [mountNodejsLabel]: 'false' });
 });

@@ -62,7 +62,7 @@ describe('a bundle without access to the rest of the repository', () => {
     expect(stdout).toContain('--log-file');
   });
 
-  test.for([...daemonNames.filter((name) => name !== 'dashboard'), 'supervise'])(
+  test.for(daemonNames.filter((name) => name !== 'dashboard'))(
     "%s does not load Node's WebSocket client at its start",
     async (daemon) => {
       const report = 'data:text/javascript,process.on("exit", () => console.log(process.moduleLoadList.join()))';

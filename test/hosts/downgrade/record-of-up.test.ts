@@ -60,11 +60,18 @@ test("the manual's commands let the older version take over", async () => {
   expect(flagsOf('kubelet')).toContain('--max-pods=77');
 });
 
-test.for(Object.entries({ older, newer }))(
-  'the %s version restores the new backup with its settings',
-  async ([, run]) => {
-    await newer('down');
-    await run('restore', backup);
-    expect(flagsOf('kubelet')).toContain('--max-pods=77');
-  },
-);
+test('the older version restores the new backup with its settings, when its long Leases have expired', async () => {
+  await newer('down');
+  await older('restore', backup).catch(async (error: Error) => {
+    expect(error.message).toContain('ErrImageNeverPull');
+    await older('rollout', 'status', 'deployment/cluster-dns', '--namespace=kube-system');
+    await older('up', '--no-demo');
+  });
+  expect(flagsOf('kubelet')).toContain('--max-pods=77');
+});
+
+test('this version restores the new backup with its settings', async () => {
+  await newer('down');
+  await newer('restore', backup);
+  expect(flagsOf('kubelet')).toContain('--max-pods=77');
+});

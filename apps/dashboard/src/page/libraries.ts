@@ -40,7 +40,6 @@ const ownPackages = {
   '@wherry/api/rbac': '/packages/api/src/logic/rbac.ts',
   '@wherry/api/volume-usage': '/packages/api/src/logic/volume-usage.ts',
   '@wherry/apimachinery': '/packages/apimachinery/src/index.ts',
-  '@wherry/apimachinery/managed-fields': '/packages/apimachinery/src/managed-fields/index.ts',
   '@wherry/apimachinery/metadata-fields': '/packages/apimachinery/src/metadata-fields.ts',
   '@wherry/basics/compare': '/packages/basics/src/compare.ts',
   '@wherry/basics/duration': '/packages/basics/src/duration.ts',

@@ -1,11 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, get, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { endpointSlices, ingresses } from '@wherry/api';
 import { ingressCertificates } from '@wherry/api/ingress-certificates';
 import { retry } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
+
+// A static import of node:http would also load Node's WebSocket client.
+const { createServer, get } = process.getBuiltinModule('node:http');
 
 interface Listener {
   readonly address: string;

@@ -1,6 +1,5 @@
 // The installer of add-ons gives the add-on `load-balancer` no replicas while it has no work. A controller starts it.
 
-import { decodeStoredManagers, formatFieldPaths } from '@wherry/apimachinery/managed-fields';
 import type { Deployment } from '../types/apps.ts';
 import type { Node } from '../types/core/node.ts';
 import type { Service } from '../types/core/service.ts';
@@ -13,6 +12,8 @@ export interface LoadBalancerAddOnView {
   readonly services: readonly Service[];
   readonly nodes: readonly Node[];
 }
+
+type FieldSet = { readonly [key: string]: FieldSet } | undefined;
 
 export const loadBalancerDeployment = { namespace: 'kube-system', name: 'cloud-controller-manager' } as const;
 
@@ -43,8 +44,9 @@ export function isServedByAddOn(service: Service): boolean {
 
 /** Whether the installer of add-ons is the only manager of a field and of the fields below it. */
 export function isOnlyFromManifest({ metadata }: Deployment, path: string): boolean {
-  const managers = decodeStoredManagers(metadata.managedFields ?? []).filter(({ fields }) =>
-    formatFieldPaths(fields).some((field) => field.startsWith(path)),
+  const names = path.split('.').slice(1);
+  const managers = (metadata.managedFields ?? []).filter(
+    ({ fieldsV1 }) => names.reduce((fields, name) => fields?.[`f:${name}`], fieldsV1 as FieldSet) !== undefined,
   );
-  return managers.length > 0 && managers.every(({ name }) => name === addOnNames.fieldManager);
+  return managers.length > 0 && managers.every(({ manager }) => manager === addOnNames.fieldManager);
 }

@@ -70,6 +70,7 @@ export function removeRunFiles(paths: ClusterPaths): void {
   const names = [
     'pods',
     'network',
+    'nodejs',
     'pki',
     'cluster-identity.json',
     'static-pods.json',

@@ -27,6 +27,13 @@ const withoutTimeSlices: Edit[] = [
   return { file: `apps/apiserver/src/event-loop/${module}.ts`, find, replace: `${find} return false;` };
 });
 
+/** The times in the names of Events never go back in a process, but the clock of each run starts anew. */
+const withFreshEventNames: Edit = {
+  file: 'packages/client/src/events/event-correlator.ts',
+  find: 'let lastNanoseconds = 0n;',
+  replace: 'let lastNanoseconds = 0n; beforeEachRun.push(() => (lastNanoseconds = 0n));',
+};
+
 /** Bundles the control plane, so that `import()` reads no file during a run. The edits apply only to the bundle. */
 export async function createSimulator(edits: readonly Edit[] = []): Promise<Simulator> {
   const { outputFiles } = await build({
@@ -38,15 +45,17 @@ export async function createSimulator(edits: readonly Edit[] = []): Promise<Simu
     supported: { 'dynamic-import': false },
     define: { 'import.meta.url': JSON.stringify(import.meta.url), 'import.meta.dirname': JSON.stringify(root) },
     external: ['level', '@grpc/*', '@opentelemetry/*', 'pino', 'yaml', 'ws', 'ajv'],
-    plugins: [editSources([...withoutTimeSlices, ...edits])],
+    plugins: [editSources([...withoutTimeSlices, withFreshEventNames, ...edits])],
     write: false,
   });
   const world = createWorld(0);
   const module = {} as { exports: { Run: typeof Run } };
-  const globals = { module, ...createGlobals(world) };
+  const beforeEachRun: (() => void)[] = [];
+  const globals = { module, beforeEachRun, ...createGlobals(world) };
   const load = compileFunction(outputFiles[0]!.text, Object.keys(globals), { filename: 'control-plane' });
   load(...Object.values(globals));
   return (options) => {
+    for (const reset of beforeEachRun) reset();
     Object.assign(world, createWorld(options.seed));
     return drive(world.scheduler, new module.exports.Run(options));
   };

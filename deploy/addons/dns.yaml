@@ -140,7 +140,8 @@ spec:
             - { name: liveness-probe, containerPort: 8080, protocol: TCP }
             - { name: readiness-probe, containerPort: 8181, protocol: TCP }
           # The other probes begin after this one has passed. It allows ten minutes, for hosts with little CPU.
-          # It waits for readiness, so that the period of the readiness probe does not delay the start.
+          # It waits for readiness, so that the period of the readiness probe does not delay the start. A container that
+          # never becomes ready is therefore restarted.
           startupProbe:
             httpGet: { path: /ready, port: readiness-probe }
             periodSeconds: 1

@@ -140,7 +140,8 @@ spec:
           ports:
             - { name: https, containerPort: 10250, protocol: TCP }
           # The other probes begin after this one has passed. It allows ten minutes, for hosts with little CPU.
-          # It waits for readiness, so that the period of the readiness probe does not delay the start.
+          # It waits for readiness, so that the period of the readiness probe does not delay the start. A container that
+          # never becomes ready is therefore restarted.
           startupProbe:
             httpGet: { path: /readyz, port: https, scheme: HTTPS }
             periodSeconds: 1

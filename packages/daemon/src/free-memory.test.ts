@@ -37,7 +37,12 @@ test('a busy daemon is not interrupted: its memory is freed when the work is ove
   expect(check()).toBe(1);
 });
 
-test('memory is freed again only after the heap has grown', () => {
+test('without growth, memory is freed every ten minutes', () => {
+  vi.advanceTimersByTime(3_600_000);
+  expect(collect).toHaveBeenCalledTimes(6);
+});
+
+test('memory is freed sooner after the heap has grown', () => {
   expect(check()).toBe(1);
   heapBytes = 42 * mib;
   expect(check()).toBe(0);

@@ -10,6 +10,8 @@ const checkMs = 10_000;
 const maxBusy = 0.1;
 /** Memory is freed again when the old objects have grown by this factor since the last time. */
 const minGrowth = 1.2;
+/** It is also freed after this time. The garbage of an idle daemon would otherwise pile up for half an hour or more. */
+const maxIntervalMs = 600_000;
 /** The space for young objects is larger than this only after a load. */
 const maxIdleYoungBytes = 12 * 2 ** 20;
 /** Maximum size of the heap. Freeing the memory of a larger heap would block the daemon for more than 100 ms. */
@@ -33,6 +35,7 @@ export function freeMemoryWhenIdle(
   setTimeout(flushCompileCache, checkMs).unref();
   if (globalThis.gc === undefined) return;
   let freedHeapBytes = 0;
+  let sinceFreedMs = 0;
   let hasFlags = false;
   let before = performance.eventLoopUtilization();
   setInterval(() => {
@@ -46,7 +49,10 @@ export function freeMemoryWhenIdle(
       hasFlags = true;
     }
     const hasGrown = heapBytes >= freedHeapBytes * minGrowth || readYoungBytes() > maxIdleYoungBytes;
-    if (busy > maxBusy || heapBytes > maxHeapBytes || !hasGrown) return;
+    sinceFreedMs += checkMs;
+    const isDue = hasGrown || sinceFreedMs >= maxIntervalMs;
+    if (busy > maxBusy || heapBytes > maxHeapBytes || !isDue) return;
+    sinceFreedMs = 0;
     collectWithRareCode();
     freedHeapBytes = readHeapBytes();
   }, checkMs).unref();

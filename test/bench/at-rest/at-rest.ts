@@ -5,8 +5,8 @@ import { count, mebibytes, percent, ratio, type Row, type Table } from '../repor
 import { RestingCluster, type Shape, type Usage } from './resting-cluster.ts';
 
 const podCount = Number(process.env['BENCH_PODS'] ?? 20);
-/** The store is compacted every five minutes. */
-const restSeconds = Number(process.env['BENCH_SECONDS'] ?? 300);
+/** Daemons free their garbage once in this time, and the store is compacted twice. */
+const restSeconds = Number(process.env['BENCH_SECONDS'] ?? 600);
 const settleMs = 60_000;
 
 const shapes: Readonly<Record<string, Shape>> = {

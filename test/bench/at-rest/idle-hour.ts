@@ -5,21 +5,19 @@ import { compareCost, mebibytes, median, type Table } from '../report.ts';
 import { probedPod, RestingCluster } from './resting-cluster.ts';
 
 const hourMs = 3_600_000;
-/** The second cluster is started this long before the end of the hour. */
-const newAgeMs = 300_000;
-const memorySeconds = 120;
+/** Memory is measured in this last part of the hour. Daemons free their garbage once in this time. */
+const lastSeconds = 600;
 const podCount = 10;
 /** The removal of one pod would slow down the start of the next. */
 const removalMs = 3_000;
 const shape = { controlPlanes: 1, hasSystemd: false };
 
-/** Compares a cluster that has been idle for an hour with one that is five minutes old. They start pods in turns. */
+/** Compares a cluster that has been idle for an hour with a new one. They start pods in turns. */
 export async function idleHour(): Promise<Table> {
   using old = await RestingCluster.start(1, checkoutRoot, shape);
-  await sleep(hourMs - newAgeMs);
+  await sleep(hourMs - lastSeconds * 1_000);
   using young = await RestingCluster.start(2, checkoutRoot, shape);
-  await sleep(newAgeMs - memorySeconds * 1_000);
-  const [oldUsage, youngUsage] = await Promise.all([old.rest(memorySeconds), young.rest(memorySeconds)]);
+  const [oldUsage, youngUsage] = await Promise.all([old.rest(lastSeconds), young.rest(lastSeconds)]);
   const oldMs: number[] = [];
   const youngMs: number[] = [];
   for (let index = 0; index < podCount; index++) {
@@ -29,7 +27,7 @@ export async function idleHour(): Promise<Table> {
     await sleep(removalMs);
   }
   return {
-    header: ['An idle cluster', 'after an hour', 'after five minutes', 'ratio'],
+    header: ['An idle cluster', 'after an hour', 'new', 'ratio'],
     rows: [
       ['Memory (PSS)', ...compareCost(oldUsage.memoryBytes, youngUsage.memoryBytes, mebibytes)],
       ['Start of the first pod', ...compareCost(oldMs[0]!, youngMs[0])],

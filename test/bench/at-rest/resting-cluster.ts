@@ -36,7 +36,9 @@ export class RestingCluster {
   private constructor(hosts: readonly Host[], disks: readonly (() => Promise<number>)[]) {
     this.#hosts = hosts;
     this.#disks = disks;
-    this.client = new RestClient(loadKubeconfig({ path: hosts[0]!.adminKubeconfig }).config);
+    const { adminKubeconfig: path, address } = hosts[0]!;
+    // The kubeconfig of `up` has the loopback address of its host.
+    this.client = new RestClient({ ...loadKubeconfig({ path }).config, servers: [`https://${address}:6443`] });
   }
 
   /**

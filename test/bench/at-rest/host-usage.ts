@@ -30,9 +30,19 @@ export async function readCounters(hosts: readonly Host[]): Promise<Counters> {
   };
 }
 
-/** Returns the PSS of the daemons, their supervisor and the add-ons. */
-export function readMemory(hosts: readonly Host[]): Promise<number> {
-  return sum(processesOf(hosts, programs.node), proportionalBytes);
+export interface Memory {
+  /** The PSS of the daemons, their supervisor and the add-ons. */
+  readonly memoryBytes: number;
+  /** The same without the pages of files, which the kernel can take back. */
+  readonly anonymousBytes: number;
+}
+
+export async function readMemory(hosts: readonly Host[]): Promise<Memory> {
+  const pids = processesOf(hosts, programs.node);
+  return {
+    memoryBytes: await sum(pids, proportionalBytes),
+    anonymousBytes: await sum(pids, async (pid) => 1024 * readField(`/proc/${pid}/smaps_rollup`, 'Pss_Anon')),
+  };
 }
 
 function processesOf(hosts: readonly Host[], program: RegExp): number[] {

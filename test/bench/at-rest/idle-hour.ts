@@ -30,6 +30,7 @@ export async function idleHour(): Promise<Table> {
     header: ['An idle cluster', 'after an hour', 'new', 'ratio'],
     rows: [
       ['Memory (PSS)', ...compareCost(oldUsage.memoryBytes, youngUsage.memoryBytes, mebibytes)],
+      ['The same without files', ...compareCost(oldUsage.anonymousBytes, youngUsage.anonymousBytes, mebibytes)],
       ['Start of the first pod', ...compareCost(oldMs[0]!, youngMs[0])],
       [`Median of ${podCount} pods`, ...compareCost(median(oldMs), median(youngMs))],
     ],

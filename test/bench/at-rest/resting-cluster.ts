@@ -11,7 +11,7 @@ import { programPath } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
 import { median } from '../report.ts';
 import { mountCountingDisk } from './disk.ts';
-import { type Counters, readCounters, readMemory } from './host-usage.ts';
+import { type Counters, type Memory, readCounters, readMemory } from './host-usage.ts';
 
 const image = 'bench/web:1';
 const memorySamples = 9;
@@ -22,9 +22,8 @@ export interface Shape {
   readonly hasSystemd: boolean;
 }
 
-export interface Usage {
+export interface Usage extends Memory {
   readonly perSecond: Counters & { readonly deviceBytes: number };
-  readonly memoryBytes: number;
 }
 
 /** A cluster with the default add-ons. Each host has a block device of its own, and a copy of Wherry and Node on it. */
@@ -72,7 +71,7 @@ export class RestingCluster {
   /** Leaves the cluster alone, and returns the usage of all hosts together. */
   async rest(seconds: number): Promise<Usage> {
     const before = await this.#readCounters();
-    const memory: number[] = [];
+    const memory: Memory[] = [];
     for (let sample = 0; sample < memorySamples; sample++) {
       await sleep((seconds * 1_000) / memorySamples);
       memory.push(await readMemory(this.#hosts));
@@ -80,7 +79,11 @@ export class RestingCluster {
     const after = await this.#readCounters();
     const names = Object.keys(after) as (keyof Usage['perSecond'])[];
     const rates = names.map((name) => [name, (after[name] - before[name]) / seconds]);
-    return { perSecond: Object.fromEntries(rates) as Usage['perSecond'], memoryBytes: median(memory) };
+    return {
+      perSecond: Object.fromEntries(rates) as Usage['perSecond'],
+      memoryBytes: median(memory.map(({ memoryBytes }) => memoryBytes)),
+      anonymousBytes: median(memory.map(({ anonymousBytes }) => anonymousBytes)),
+    };
   }
 
   [Symbol.dispose](): void {

@@ -60,10 +60,10 @@ test('a ratio has two digits', () => {
   expect([0.624, 0.999, 7.14, 15.18, 107.42].map(ratio)).toEqual(['0.62', '1.0', '7.1', '15', '110']);
 });
 
-test('the five figures of the README are rows of docs/benchmarks.md, whose names no other row has', () => {
+test('the seven figures of the README are rows of docs/benchmarks.md, whose names no other row has', () => {
   const [section = ''] = /^## Figures\n[^#]*/m.exec(read('README.md')) ?? [];
   const rows = section.match(/^\|.*/gm)?.slice(2) ?? [];
-  expect(rows).toHaveLength(5);
+  expect(rows).toHaveLength(7);
   const lines = read('docs/benchmarks.md').split('\n');
   const nameOf = (line: string) => line.split('|')[1];
   const figuresOf = (line: string) =>

@@ -62,7 +62,8 @@ export function readPageFaults(): { readonly pageFaults: number; readonly majorP
 /** Returns the number of processes and threads on this host, and the maximum. */
 export function readProcessCount(): { readonly running: number; readonly max: number } {
   const read = (file: string): string => readFileSync(`/proc/${file}`, 'utf8');
-  const [load = '', ...limits] = ['loadavg', 'sys/kernel/pid_max', 'sys/kernel/threads-max'].map(read);
+  const load = read('loadavg');
+  const limits = ['sys/kernel/pid_max', 'sys/kernel/threads-max'].map(read);
   return { running: Number(/\/(\d+) /.exec(load)?.[1] ?? 0), max: Math.min(...limits.map(Number)) };
 }
 

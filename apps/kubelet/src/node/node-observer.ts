@@ -24,7 +24,7 @@ export interface LocalNode {
   readonly imageService: ImageService;
 }
 
-/** By default, every third check of the status lists the images: every 30 seconds, as in upstream. */
+/** The age at which the list of images is read again. With the default checks, that is every 30 seconds, as in upstream. */
 const maxImagesAgeMs = 25_000;
 
 /** Collects the data from which the status of the Node object is computed. */

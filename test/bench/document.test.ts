@@ -61,7 +61,7 @@ test('a ratio has two digits', () => {
 });
 
 test('the seven figures of the README are rows of docs/benchmarks.md, whose names no other row has', () => {
-  const [section = ''] = /^## Figures\n[^#]*/m.exec(read('README.md')) ?? [];
+  const [section = ''] = /^## Figures\n.*?^#/ms.exec(read('README.md')) ?? [];
   const rows = section.match(/^\|.*/gm)?.slice(2) ?? [];
   expect(rows).toHaveLength(7);
   const lines = read('docs/benchmarks.md').split('\n');

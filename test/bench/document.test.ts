@@ -74,3 +74,9 @@ test('the seven figures of the README are rows of docs/benchmarks.md, whose name
   for (const row of rows)
     expect(lines.filter((line) => nameOf(line) === nameOf(row)).map(figuresOf)).toEqual([figuresOf(row)]);
 });
+
+test('updates the figures after a link with an anchor, and none of the next section', () => {
+  const readme = (cells: string) =>
+    `## Figures\n[Method](a.md#b)\n| Gets | ${cells} | etcd |\n## Next\n| Gets | 1 | 2 | etcd |\n`;
+  expect(withHeadlines(readme('1 | 2'), { header: [], rows: [['Gets', '3', '4']] })).toBe(readme('3 | 4'));
+});

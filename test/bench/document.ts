@@ -41,7 +41,7 @@ export function withHeadlines(readme: string, { rows }: Table): string {
       ? line
       : [`| ${row[0]}`, ...row.slice(1, 3).map(withoutRange), ...line.split(' | ').slice(3)].join(' | ');
   };
-  return readme.replace(/^## Figures\n[^#]*/m, (section) => section.replaceAll(/^\|.*\n/gm, update));
+  return readme.replace(/^## Figures\n(?:(?!#).*\n)*/m, (section) => section.replaceAll(/^\|.*\n/gm, update));
 }
 
 function withoutRange(cell: string): string {

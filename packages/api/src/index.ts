@@ -9,6 +9,8 @@ export * from './types/authorization.ts';
 export * from './types/autoscaling.ts';
 export * from './types/batch.ts';
 export * from './types/certificates.ts';
+export * from './types/cluster-trust-bundle.ts';
+export * from './types/pod-certificate-request.ts';
 export * from './types/coordination.ts';
 export * from './types/core/component-status.ts';
 export * from './types/core/config.ts';
@@ -41,6 +43,7 @@ export * from './types/resource-slice.ts';
 export * from './types/resource.ts';
 export * from './types/scheduling.ts';
 export * from './types/storage.ts';
+export * from './types/storage-migration.ts';
 
 export { humanDuration } from '@wherry/basics/duration';
 export { ageSince } from './columns/column.ts';

@@ -7,8 +7,10 @@ import {
   SubjectAccessReview,
 } from '../types/authorization.ts';
 import { CertificateSigningRequest } from '../types/certificates.ts';
+import { ClusterTrustBundle } from '../types/cluster-trust-bundle.ts';
+import { PodCertificateRequest } from '../types/pod-certificate-request.ts';
 import { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from '../types/rbac.ts';
-import { clusterScopedSelectableFields, defineResource } from './defaults.ts';
+import { clusterScopedSelectableFields, defineResource, namespacedSelectableFields } from './defaults.ts';
 import type { Resource } from '../resource.ts';
 
 export const tokenReviews: Resource<TokenReview> = defineResource<TokenReview>({
@@ -82,6 +84,29 @@ export const certificateSigningRequests: Resource<CertificateSigningRequest> =
     columns: certificateSigningRequestColumns,
     selectableFields: { ...clusterScopedSelectableFields, 'spec.signerName': ({ spec }) => spec.signerName },
   });
+
+export const clusterTrustBundles: Resource<ClusterTrustBundle> = defineResource<ClusterTrustBundle>({
+  group: 'certificates.k8s.io',
+  kind: 'ClusterTrustBundle',
+  plural: 'clustertrustbundles',
+  namespaced: false,
+  schema: ClusterTrustBundle,
+  selectableFields: { ...clusterScopedSelectableFields, 'spec.signerName': ({ spec }) => spec.signerName ?? '' },
+});
+
+export const podCertificateRequests: Resource<PodCertificateRequest> = defineResource<PodCertificateRequest>({
+  group: 'certificates.k8s.io',
+  kind: 'PodCertificateRequest',
+  plural: 'podcertificaterequests',
+  schema: PodCertificateRequest,
+  subresources: ['status'],
+  selectableFields: {
+    ...namespacedSelectableFields,
+    'spec.nodeName': ({ spec }) => spec.nodeName,
+    'spec.podName': ({ spec }) => spec.podName,
+    'spec.signerName': ({ spec }) => spec.signerName,
+  },
+});
 
 export const roles: Resource<Role> = defineResource<Role>({
   group: 'rbac.authorization.k8s.io',

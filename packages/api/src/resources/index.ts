@@ -2,7 +2,9 @@ import {
   certificateSigningRequests,
   clusterRoleBindings,
   clusterRoles,
+  clusterTrustBundles,
   localSubjectAccessReviews,
+  podCertificateRequests,
   roleBindings,
   roles,
   selfSubjectAccessReviews,
@@ -52,6 +54,7 @@ import {
   csiNodes,
   csiStorageCapacities,
   storageClasses,
+  storageVersionMigrations,
   volumeAttachments,
   volumeAttributesClasses,
 } from './storage.ts';
@@ -126,6 +129,8 @@ export const resources: readonly Resource[] = [
   localSubjectAccessReviews,
   selfSubjectRulesReviews,
   certificateSigningRequests,
+  clusterTrustBundles,
+  podCertificateRequests,
   runtimeClasses,
   priorityClasses,
   storageClasses,
@@ -148,6 +153,7 @@ export const resources: readonly Resource[] = [
   priorityLevelConfigurations,
   customResourceDefinitions,
   apiServices,
+  storageVersionMigrations,
 ];
 
 export function findResource(group: string, version: string, plural: string): Resource | undefined {

@@ -14,6 +14,7 @@ import {
   VolumeAttachment,
   VolumeAttributesClass,
 } from '../types/storage.ts';
+import { StorageVersionMigration } from '../types/storage-migration.ts';
 import { defineResource } from './defaults.ts';
 import type { Resource } from '../resource.ts';
 
@@ -71,4 +72,13 @@ export const volumeAttributesClasses: Resource<VolumeAttributesClass> = defineRe
   namespaced: false,
   schema: VolumeAttributesClass,
   columns: volumeAttributesClassColumns,
+});
+
+export const storageVersionMigrations: Resource<StorageVersionMigration> = defineResource<StorageVersionMigration>({
+  group: 'storagemigration.k8s.io',
+  kind: 'StorageVersionMigration',
+  plural: 'storageversionmigrations',
+  namespaced: false,
+  schema: StorageVersionMigration,
+  subresources: ['status'],
 });

@@ -40,6 +40,9 @@ type OwnReason =
   | 'MissingConfigMap'
   | 'MissingSecret'
   | 'MissingKey'
+  | 'MissingTrustBundle'
+  | 'NoSigner'
+  | 'PodCertificateRefused'
   | 'DuplicateVariable'
   | 'StaleConfiguration'
   // Scheduling

@@ -21,6 +21,8 @@ export interface SignOptions {
   readonly notBefore: Date;
   /** End of the validity. It is shortened if the CA certificate expires earlier. */
   readonly notAfter: Date;
+  /** Replaces the subject and the names of the request. The requests of pods have none. */
+  readonly identity?: Pick<CertificateRequest, 'commonName' | 'dnsNames' | 'uris'>;
 }
 
 /** Limit for the size of a request. Real requests are much smaller. */
@@ -114,11 +116,12 @@ export async function signCertificateRequest(ca: KeyPair, text: string, options:
     (usage) => !Object.hasOwn(keyUsages, usage) && !Object.hasOwn(extendedUsages, usage),
   );
   if (unknown !== undefined) throw new Error(`unrecognized usage values: ${JSON.stringify([unknown])}`);
-  const names = alternativeNames(request);
+  const { identity } = options;
+  const names = identity ? namesOfIdentity(identity) : alternativeNames(request);
   const certificate = await x509.X509CertificateGenerator.create(
     {
       serialNumber: randomSerialNumber(),
-      subject: subjectOf(request),
+      subject: identity ? distinguishedName(identity.commonName) : subjectOf(request),
       issuer: authority.subjectName,
       publicKey: request.publicKey,
       signingKey,
@@ -198,6 +201,13 @@ function alternativeNames(request: x509.Pkcs10CertificateRequest): readonly x509
     if (!isValid) throw new Error(`subjectAltName ${JSON.stringify(value)} is malformed`);
   }
   return names;
+}
+
+function namesOfIdentity({ dnsNames, uris }: NonNullable<SignOptions['identity']>): x509.GeneralName[] {
+  return [
+    ...dnsNames.map((name) => new x509.GeneralName('dns', name)),
+    ...uris.map((uri) => new x509.GeneralName('url', uri)),
+  ];
 }
 
 function lookUp<T>(table: Readonly<Record<string, T>>, key: string): T | undefined {

@@ -1,4 +1,5 @@
 import { startCluster, type ClusterOptions } from '@wherry/standalone';
+import { startPodSigner } from '../../harness/control-plane/pod-signer.ts';
 import type { Manifest } from './objects.ts';
 import { Commands } from './test-set-ups.ts';
 
@@ -8,8 +9,10 @@ export async function startSimulated(step = '5s', options: ClusterOptions = {}) 
   const { clock } = cluster;
   const kubeconfig = await cluster.writeKubeconfig();
   const commands = new Commands({ kubeconfig, now: () => clock.now(), pause: () => clock.advance(step) });
+  const signers = new AsyncDisposableStack();
   const stop = async (): Promise<void> => {
     commands.close();
+    await signers.disposeAsync();
     await cluster.stop();
   };
   /** Applies objects and runs command lines in the namespace shop, one in each second. */
@@ -24,6 +27,7 @@ export async function startSimulated(step = '5s', options: ClusterOptions = {}) 
     clock,
     nodes: cluster.nodes,
     kubeconfigOf: (user: string) => cluster.writeKubeconfig({ user }),
+    startSigner: async () => signers.use(await startPodSigner(cluster.client, clock)),
     prepare,
     commands,
     [Symbol.asyncDispose]: stop,

@@ -23,6 +23,7 @@ const pages: { page: string; includes?: PageOptions['includes'] }[] = [
   { page: 'docs/why.md' },
   { page: 'docs/time-travel.md' },
   { page: 'docs/writing-a-controller.md' },
+  { page: 'docs/pod-certificates.md' },
   { page: 'docs/load-balancers.md' },
   { page: 'docs/troubleshooting.md' },
   { page: 'docs/settings.md' },

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Probe, Service } from '@wherry/api';
-import type { EventRecorder, Informer, RestClient } from '@wherry/client';
+import { systemClock, type EventRecorder, type Informer, type RestClient } from '@wherry/client';
 import { recordContainerEvent } from '../events.ts';
 import { PulledImages } from '../garbage-collection/pulled-images.ts';
 import { openCredentialProviders } from '../images/credential-provider.ts';
@@ -24,6 +24,7 @@ import { PodLogLinks } from '../runtime/pod-logs.ts';
 import { MirrorPods } from '../static-pods/mirror-pods.ts';
 import { DiskUsage } from '../stats/disk-usage.ts';
 import { FolderMeter } from '../stats/folder-meter.ts';
+import { CertificateSources } from '../volumes/certificates/certificate-sources.ts';
 import { CsiPlugin } from '../volumes/csi-plugin.ts';
 import { diskThreshold } from '../eviction/thresholds.ts';
 import { VolumeMover } from '../volumes/move/volume-mover.ts';
@@ -70,14 +71,13 @@ export async function createPodManager(
   const containerCache: ContainerCache = new ContainerCache(runtime, addresses, (uid) => manager.wake(uid), podLogs);
   const { images, pulled } = await openImages({ flags: options, log }, local, now);
   const probeMetrics = new ProbeMetrics();
+  const access = { client, recorder, log, nodeName };
+  const refresh = (uid: string): void => manager.refreshVolumes(uid);
   const csi = await CsiPlugin.open({
-    client,
-    recorder,
-    log,
-    nodeName,
+    ...access,
     rootDir: options.rootDir,
     publicRootDir: options.publicRootDir || options.rootDir,
-    ready: (uid) => manager.refreshVolumes(uid),
+    ready: refresh,
     reject: (uid, rejection) => manager.reject(uid, rejection),
     observeCall: (...call) => metrics.csiCalled(...call),
   });
@@ -93,8 +93,9 @@ export async function createPodManager(
     maxRestartDelayMs: options.maxContainerRestartPeriod,
     volumes: new VolumeManager(options.rootDir, (...result) => metrics.volumeMounted(...result), [csi], log),
     metrics,
-    objects: new ConfigObjectManager(client, log, (uid) => manager.refreshVolumes(uid)),
-    tokens: new ServiceAccountTokens(client, log, (uid) => manager.refreshVolumes(uid), now),
+    objects: new ConfigObjectManager(client, log, refresh),
+    tokens: new ServiceAccountTokens(client, log, refresh, now),
+    certificates: new CertificateSources({ ...access, clock: systemClock, node: () => parts.node(), changed: refresh }),
     claims: new ClaimResolver(client),
     mover: new VolumeMover({ client, log, nodeName, rootDir: options.rootDir, evictionBytes: diskThreshold(options) }),
     devices: await openDevices({ flags: options, log, signal }, local.host.info.bootID, () => manager, changed),

@@ -15,6 +15,7 @@ import { nodeReference } from '../events.ts';
 import { registerBackupMetrics } from '../metrics/backup-metrics.ts';
 import { KubeletMetrics } from '../metrics/kubelet-metrics.ts';
 import { registerRunningPodMetrics } from '../metrics/node-metrics.ts';
+import { registerPodCertificateMetrics } from '../metrics/pod-certificate-metrics.ts';
 import { registerVolumeMetrics } from '../metrics/volume-metrics.ts';
 import { checkNodeAddresses, parseNetworkSettings } from '../network/bridge/network-settings.ts';
 import type { NetworkOpener, PodNetworkOptions } from './network-opener.ts';
@@ -83,6 +84,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   registerRunningPodMetrics(context.metrics, containerCache, nodeName);
   registerBackupMetrics(context.metrics, options.rootDir);
   registerVolumeMetrics(context.metrics, parts, () => manager.pods);
+  registerPodCertificateMetrics(context.metrics, parts.certificates);
   const renewCertificates = await serveKubeletApi(context, parts, manager, credentials, certDir);
   await using _shutdown = stopPodsAtShutdown(context, { ...nodePods, observer, changed });
 
@@ -98,6 +100,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   const relist = () => metrics.relist(() => containerCache.relist(), now);
   await Promise.all([
     network.run(signal),
+    parts.certificates.run(signal),
     acceptDevicePlugins(context, parts.devices),
     started.then(() => resumeBackupHooks(parts)),
     started.then((followManifests) => followManifests()),

@@ -22,7 +22,7 @@ import { mountsBelow, unmount } from './disk/mounts.ts';
 import { PodPaths } from './disk/pod-paths.ts';
 import { labelSharedVolume } from './disk/selinux-labels.ts';
 import { bindSubPath, checkSubPath } from './disk/sub-path.ts';
-import { VolumeError, VolumePendingError } from './disk/volume-error.ts';
+import { VolumeError, VolumePendingError, VolumeSetupError } from './disk/volume-error.ts';
 import { VolumeRecords } from './disk/volume-records.ts';
 import { downwardApiPlugin } from './downward-api.ts';
 import { emptyDirPlugin } from './empty-dir.ts';
@@ -45,14 +45,6 @@ const privatePlugins: readonly VolumePlugin[] = [
   downwardApiPlugin,
   projectedPlugin,
 ];
-
-/** Thrown if a volume could not be set up. The message is upstream's. */
-export class VolumeSetupError extends Error {
-  constructor(volume: string, cause: unknown) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    super(`MountVolume.SetUp failed for volume "${volume}" : ${reason}`, { cause });
-  }
-}
 
 /** Functions that return the API objects to which a pod's volumes refer. */
 export interface VolumeSources extends VolumeObjects {
@@ -136,23 +128,23 @@ export class VolumeManager {
     await mkdir(this.dirs(pod).root, { recursive: true, mode: 0o750 });
     // Nobody would tear down the volumes of a pod that has ended in the meantime.
     if (this.#pods.get(uid) !== ready) return new Map();
-    await Promise.all(
-      (pod.spec.volumes ?? []).map(async (volume) => {
-        // Image volumes are mounted separately, because their images must first be pulled.
-        if (volume.image) return;
-        const beganMs = performance.now();
-        const observe = (hasFailed: boolean): void =>
-          this.#mounted(this.pluginName(pod, volume), (performance.now() - beganMs) / 1000, hasFailed);
-        try {
-          ready.set(volume.name, await this.#setUpVolume(inputs, volume, claimedVolume(pod, volume, objects)));
-          observe(false);
-        } catch (error) {
-          if (error instanceof VolumePendingError) throw error;
-          observe(true);
-          throw new VolumeSetupError(volume.name, error);
-        }
-      }),
-    );
+    const attempts = (pod.spec.volumes ?? []).map(async (volume) => {
+      // Image volumes are mounted separately, because their images must first be pulled.
+      if (volume.image) return;
+      const beganMs = performance.now();
+      const observe = (hasFailed: boolean): void =>
+        this.#mounted(this.pluginName(pod, volume), (performance.now() - beganMs) / 1000, hasFailed);
+      try {
+        ready.set(volume.name, await this.#setUpVolume(inputs, volume, claimedVolume(pod, volume, objects)));
+        observe(false);
+      } catch (error) {
+        if (error instanceof VolumePendingError) throw error;
+        observe(true);
+        throw new VolumeSetupError(volume.name, error);
+      }
+    });
+    // After a failure, the next call can come at once. It must not meet the mounts and writes of this one.
+    await Promise.all(attempts).finally(() => Promise.allSettled(attempts));
     return new Map([...ready].map(([name, { path }]) => [name, path]));
   }
 

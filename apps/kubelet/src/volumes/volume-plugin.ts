@@ -1,6 +1,7 @@
 import type { Volume, PersistentVolume, Pod } from '@wherry/api';
 import type { FieldContext } from '../env/field-ref.ts';
 import type { SizeBudget } from '../size-budget.ts';
+import type { CertificatesByVolume } from './certificates/volume-certificates.ts';
 import type { VolumeRecords } from './disk/volume-records.ts';
 import type { FetchedObjects } from './objects/config-objects.ts';
 import type { TokenLookup } from './objects/tokens.ts';
@@ -70,4 +71,5 @@ export interface VolumeInputs {
 
 export interface VolumeObjects extends FetchedObjects {
   readonly token: TokenLookup;
+  readonly certificates?: CertificatesByVolume | undefined;
 }

@@ -13,6 +13,7 @@ import type { ProbeMetrics } from '../probes/probe-metrics.ts';
 import type { Prober } from '../probes/prober.ts';
 import type { ImageService } from '../runtime/image-service.ts';
 import type { StatsSources } from '../stats/stats-sources.ts';
+import type { CertificateSources } from '../volumes/certificates/certificate-sources.ts';
 import type { VolumeMover } from '../volumes/move/volume-mover.ts';
 import type { ClaimResolver } from '../volumes/objects/claim-resolver.ts';
 import type { ConfigObjectManager } from '../volumes/objects/config-objects.ts';
@@ -30,6 +31,7 @@ export interface KubeletComponents extends StatsSources {
   readonly maxRestartDelayMs: number;
   readonly objects: ConfigObjectManager;
   readonly tokens: ServiceAccountTokens;
+  readonly certificates: CertificateSources;
   readonly claims: ClaimResolver;
   readonly mover: VolumeMover;
   readonly devices: DeviceManager;

@@ -26,16 +26,18 @@ import { planPod } from '../pod/plan/plan.ts';
 import { withOthersConditions } from '../pod/status/conditions.ts';
 import { computePodStatus } from '../pod/status/status.ts';
 import { statusEvents } from '../pod/status/status-events.ts';
-import { VolumePendingError } from '../volumes/disk/volume-error.ts';
-import { VolumeSetupError } from '../volumes/volume-manager.ts';
+import { VolumePendingError, VolumeSetupError } from '../volumes/disk/volume-error.ts';
+import { TokenError } from '../volumes/objects/tokens.ts';
 import { executeActions } from './execute-actions.ts';
 import type { PodHandle } from './pod-handle.ts';
 import { PodTrace } from './pod-trace.ts';
 import { recordContainerEvent, recordPodEvent } from '../events.ts';
 import { exposeHostPorts } from './sandbox.ts';
-import { setUpVolumes } from './start-container.ts';
+import { reportFailedMount, setUpVolumes } from './start-container.ts';
 import type { KubeletComponents } from './kubelet-components.ts';
 import { SyncLoop } from './sync-loop.ts';
+
+const refreshRetryMs = 10_000;
 
 /**
  * The worker of one pod. Each sync of the pod reads the state of its containers, reports the status, plans the next
@@ -62,6 +64,8 @@ export class PodWorker implements PodHandle {
    * no kubelet was running, and tokens are only kept in memory.
    */
   #volumesStale = true;
+  /** Whether an object of the volumes has changed since the last sync began. */
+  #hasNewObjects = false;
   #isWaiting = false;
   #reported: PodStatus | undefined;
   /** Reason for the next sync, for the metrics. */
@@ -162,10 +166,7 @@ export class PodWorker implements PodHandle {
   /** Called when an object in the pod's volumes has changed, or when an object that the pod waits for was created. */
   refreshVolumes(): void {
     this.#volumesStale = true;
-    for (const [name, hold] of Object.entries(this.history.holds)) {
-      if (hold.reason === 'CreateContainerConfigError' || hold.reason === 'ContainerCreating')
-        delete this.history.holds[name];
-    }
+    this.#hasNewObjects = true;
     this.wake();
   }
 
@@ -181,6 +182,7 @@ export class PodWorker implements PodHandle {
     this.parts.probeMetrics.forget(this.uid);
     this.parts.objects.unwatch(this.uid);
     this.parts.tokens.forget(this.uid);
+    this.parts.certificates.forget(this.uid);
     this.parts.claims.forget(this.uid);
     this.parts.statuses.forget(this.uid);
     this.#onEnd(this.uid);
@@ -238,6 +240,7 @@ export class PodWorker implements PodHandle {
     if (needsNetwork && parts.network() === undefined) return this.wakeIn(1_000);
     history.lastRuns = findLastRuns(pod, observed, history, parts.now());
     this.#forgetOldEntries(pod, observed);
+    if (this.#hasNewObjects) this.#retryWaitingContainers();
     this.#checkDeadline();
     this.#probe(observed);
     const nowMs = parts.now();
@@ -247,6 +250,15 @@ export class PodWorker implements PodHandle {
     await this.#restoreHostPorts(observed);
     await executeActions(this, pod, observed, plan.actions);
     if (this.#volumesStale) await this.#refreshContent(pod, observed);
+  }
+
+  /** Runs at the start of a sync, because the sync before may have failed with the old objects after the change. */
+  #retryWaitingContainers(): void {
+    this.#hasNewObjects = false;
+    for (const [name, hold] of Object.entries(this.history.holds)) {
+      if (hold.reason === 'CreateContainerConfigError' || hold.reason === 'ContainerCreating')
+        delete this.history.holds[name];
+    }
   }
 
   /** Updates the volumes of running containers. If an object in a volume was deleted, its files stay. */
@@ -259,8 +271,13 @@ export class PodWorker implements PodHandle {
       await setUpVolumes(this, pod, sandbox.ips);
     } catch (error) {
       if (error instanceof VolumePendingError) return;
+      if (!(error instanceof VolumeSetupError) || error.cause instanceof TokenError) {
+        // No watch reports that the apiserver answers again.
+        this.#volumesStale = true;
+        this.wakeIn(refreshRetryMs);
+      }
       if (!(error instanceof VolumeSetupError)) throw error;
-      recordPodEvent(this.parts, pod, 'Warning', 'FailedMount', error.message);
+      reportFailedMount(this, pod, error);
     }
   }
 

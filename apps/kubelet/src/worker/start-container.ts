@@ -18,10 +18,11 @@ import { allContainers, ephemeralContainers, isHostNetwork, formatPodName } from
 import type { ContainerConfig, ContainerMount } from '../runtime/container-config.ts';
 import { DeviceError, isConnectionError, MountError } from '../runtime/runtime-error.ts';
 import { TooLargeError } from '../size-budget.ts';
+import { CertificateError } from '../volumes/certificates/certificate-error.ts';
+import { certificateWarning } from '../volumes/certificates/volume-certificates.ts';
 import { SizeLimitError } from '../volumes/disk/size-limit.ts';
-import { VolumeError, VolumePendingError } from '../volumes/disk/volume-error.ts';
+import { VolumeError, VolumePendingError, VolumeSetupError } from '../volumes/disk/volume-error.ts';
 import { findVolumeReferences } from '../volumes/objects/config-objects.ts';
-import { VolumeSetupError } from '../volumes/volume-manager.ts';
 import { findImage } from './find-image.ts';
 import { runPostStart } from './hooks.ts';
 import { findImageVolumes, hasImageVolumes, type ImageVolumes } from './image-volumes.ts';
@@ -42,6 +43,8 @@ const retryMs = 10_000;
 const volumeRetryMs = 2_000;
 /** The plugin of a pending volume wakes the pod, so this delay is only a safety net. */
 const pendingVolumeRetryMs = 60_000;
+/** A certificate wakes its pod too. Frequent warnings would use up the pod's events before the signer answers. */
+const certificateRetryMs = 300_000;
 /** Limits the memory for the settings of a pod's containers, and the parallel calls of one pod to the runtime. */
 const maxParallelStarts = 8;
 /** Time for which the status shows the start error, before it shows CrashLoopBackOff. */
@@ -132,8 +135,11 @@ export async function setUpVolumes(worker: PodHandle, wholePod: Pod, ips: readon
   // The pod may have ended during the requests, if none of its containers has waited for them.
   if (worker.history.released) return new Map();
   objects.watch(worker.uid, namespace, references);
+  const certificates = worker.parts.certificates.read(pod);
+  const warning = certificateWarning(certificates);
+  if (warning !== undefined) recordPodEvent(worker.parts, pod, 'Warning', 'FailedMount', warning);
   try {
-    return await volumes.setUp(pod, { ...found, token, persistentVolume }, fieldContext(worker, ips));
+    return await volumes.setUp(pod, { ...found, token, persistentVolume, certificates }, fieldContext(worker, ips));
   } catch (error) {
     if (error instanceof VolumeSetupError && error.cause instanceof SizeLimitError) {
       const { volume, message } = error.cause;
@@ -141,6 +147,11 @@ export async function setUpVolumes(worker: PodHandle, wholePod: Pod, ips: readon
     }
     throw error;
   }
+}
+
+/** Records the failure of a volume, unless setUpVolumes() reports it. */
+export function reportFailedMount({ parts }: PodHandle, pod: Pod, { cause, message }: VolumeSetupError): void {
+  if (!(cause instanceof CertificateError)) recordPodEvent(parts, pod, 'Warning', 'FailedMount', message);
 }
 
 /** Returns the values for fieldRef and resourceFieldRef that are not in the pod's spec. */
@@ -338,8 +349,8 @@ function delayRetry(worker: PodHandle, pod: Pod, container: Container, error: un
   const now = parts.now();
   if (error instanceof VolumePendingError && error.isReady()) return;
   if (error instanceof VolumeSetupError || error instanceof VolumePendingError) {
-    if (error instanceof VolumeSetupError) recordPodEvent(parts, pod, 'Warning', 'FailedMount', error.message);
-    const untilMs = now + (error instanceof VolumeSetupError ? volumeRetryMs : pendingVolumeRetryMs);
+    if (error instanceof VolumeSetupError) reportFailedMount(worker, pod, error);
+    const untilMs = now + volumeRetryDelayMs(error);
     history.holds[container.name] = { reason: 'ContainerCreating', message: '', sinceMs: now, untilMs };
     return;
   }
@@ -350,6 +361,11 @@ function delayRetry(worker: PodHandle, pod: Pod, container: Container, error: un
   parts.log.warn({ ...names, reason, err: error }, 'container not started');
   const untilMs = now + (reason === startFailed ? startErrorShownMs : retryMs);
   history.holds[container.name] = { reason, message, sinceMs: now, untilMs };
+}
+
+function volumeRetryDelayMs(error: VolumeSetupError | VolumePendingError): number {
+  if (error instanceof VolumePendingError) return pendingVolumeRetryMs;
+  return error.cause instanceof CertificateError ? certificateRetryMs : volumeRetryMs;
 }
 
 function failureReason(error: unknown): string {

@@ -18,6 +18,7 @@ export async function releasePod(worker: PodHandle, pod: Pod): Promise<void> {
   await releaseAddresses(worker);
   parts.objects.unwatch(worker.uid);
   parts.tokens.forget(worker.uid);
+  parts.certificates.forget(worker.uid);
   await removeCgroup(worker, pod, observed);
   await parts.volumes.release(worker.uid);
   await parts.statuses.flush(pod);

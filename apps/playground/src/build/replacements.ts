@@ -72,6 +72,7 @@ const replacements: Readonly<Record<string, Replacement>> = {
   ws: { '../../../../node_modules/ws/wrapper.mjs': 'WebSocket WebSocketServer' },
   '@wherry/pki': { absent: 'createCa ensureClusterPki issue' },
   '@wherry/pki/certificate-request': { absent: 'certificateRequestError readCertificateRequest readRequestSubject' },
+  '@wherry/pki/pod-key': { absent: 'createPodKey' },
   '@wherry/pki/verify': { absent: 'connectVerified' },
   '@wherry/raft/transport': { absent: 'fetchMembers GrpcTransport' },
   '@wherry/tracing': { absent: 'startTracing' },

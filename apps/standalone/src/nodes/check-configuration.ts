@@ -6,12 +6,14 @@ import {
   type Pod,
   type Secret,
 } from '@wherry/api';
+import type { CertificatesByVolume } from '@wherry/kubelet/certificate-core';
 import { containerEnv, determineContainerUser, formatPodName, type FieldContext } from '@wherry/kubelet/pod-core';
 
-/** The ConfigMaps and Secrets of a pod's namespace. */
+/** The ConfigMaps and Secrets of a pod's namespace, and the pod's certificates. */
 export interface ConfigObjects {
   configMap(name: string): ConfigMap | undefined;
   secret(name: string): Secret | undefined;
+  certificates?(): CertificatesByVolume;
 }
 
 interface Selection {

@@ -104,6 +104,7 @@ export class SimulatedNodes {
   stop(name: string): void {
     this.#node(name).running = false;
     this.#heartbeats.stop(name);
+    this.#pods.pause(name);
   }
 
   /** Starts a stopped node again. It reports Ready and continues to run its pods. */

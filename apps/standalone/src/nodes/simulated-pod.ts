@@ -1,5 +1,6 @@
 import { addressIn, type Families } from './families.ts';
 import { isPodTerminal, type Container, type Node, type Pod, type PodStatus } from '@wherry/api';
+import { certificateWarning } from '@wherry/kubelet/certificate-core';
 import {
   activeDeadlineMs,
   admitPod,
@@ -145,7 +146,7 @@ export class SimulatedPod {
     this.#host.releaseAddress();
   }
 
-  /** Lets containers that wait for a ConfigMap or Secret try again in the next sync. */
+  /** Lets containers that wait for a ConfigMap, Secret or certificate try again in the next sync. */
   retryObjects(): void {
     for (const [name, hold] of Object.entries(this.history.holds))
       if (isMissingObject(hold)) delete this.history.holds[name];
@@ -333,8 +334,11 @@ export class SimulatedPod {
     if (!this.#images.prepare(container, this.#behaviourOf(container), objects !== undefined, nowMs, record)) return;
     const wait = { sinceMs: nowMs, untilMs: nowMs + missingObjectMs };
     const volumeProblem = objects && (checkVolumes(pod, objects) ?? this.#runtime?.checkClaims());
-    if (volumeProblem !== undefined) {
-      record({ type: 'Warning', reason: 'FailedMount', message: volumeProblem });
+    // As on a real node, only the first start waits for certificates.
+    const certificates = this.#runs.length === 0 ? objects?.certificates?.() : undefined;
+    if (volumeProblem !== undefined || certificates?.values().some(({ problem }) => problem)) {
+      const message = volumeProblem ?? (certificates && certificateWarning(certificates));
+      if (message !== undefined) record({ type: 'Warning', reason: 'FailedMount', message });
       history.holds[name] = { reason: 'ContainerCreating', message: '', ...wait };
       return;
     }

@@ -1,4 +1,5 @@
 import { claimKeysOfPod, withoutUnusedVolumes, type Container, type Pod, type Volume as VolumeSpec } from '@wherry/api';
+import type { CertificatesByVolume } from '@wherry/kubelet/certificate-core';
 import {
   configMapPlugin,
   createVolumeFiles,
@@ -25,11 +26,12 @@ export interface VolumeContext {
   hasSizeLimit(claimKey: string): boolean;
 }
 
-/** A pod with the ConfigMaps and Secrets of its volumes, at one time. */
+/** A pod with the ConfigMaps, Secrets and certificates of its volumes, at one time. */
 interface Sources {
   readonly pod: Pod;
   readonly configMaps: ReadonlyMap<string, ReturnType<RuntimeHost['objects']['configMap']>>;
   readonly secrets: ReadonlyMap<string, ReturnType<RuntimeHost['objects']['secret']>>;
+  readonly certificates: CertificatesByVolume | undefined;
 }
 
 const fileTypes: readonly FileVolumeType<unknown>[] = [
@@ -135,6 +137,7 @@ export class PodVolumes {
         [...configMaps].map((name) => [name, objects.configMap(name) ?? before?.configMaps.get(name)]),
       ),
       secrets: new Map([...secrets].map((name) => [name, objects.secret(name) ?? before?.secrets.get(name)])),
+      certificates: objects.certificates?.(),
     };
   }
 
@@ -161,7 +164,7 @@ export class PodVolumes {
   }
 
   /** Writes the files of a volume with one of the `fileTypes`. A failure becomes an event. */
-  #fill(volume: Volume, spec: VolumeSpec, { pod, configMaps, secrets }: Sources): Volume {
+  #fill(volume: Volume, spec: VolumeSpec, { pod, configMaps, secrets, certificates }: Sources): Volume {
     const type = fileTypes.find((one) => one.sourceOf(spec))!;
     const objects = {
       // Only kube-root-ca.crt can be missing while it is required, because pods do not wait for its controller.
@@ -170,6 +173,7 @@ export class PodVolumes {
         (name === 'kube-root-ca.crt' ? { metadata: { name }, data: { 'ca.crt': '' } } : undefined),
       secret: (name: string) => secrets.get(name),
       token: () => notSimulated('the tokens of pods'),
+      certificates,
     };
     const gid = pod.spec.securityContext?.fsGroup;
     try {

@@ -4,7 +4,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
 import { commandOn, note } from '../repairs/commands.ts';
 import { titleOf } from '../wording.ts';
-import { containersOf } from './pod-state.ts';
+import { waitsForVolumes } from './pod-state.ts';
 
 /** The kubelet repeats a failed mount much sooner, but it limits how often it repeats an event. */
 const maxEventAgeMs = 600_000;
@@ -26,11 +26,6 @@ export function* checkNfsVolumes(view: ClusterView, pod: Pod): Iterable<Fault> {
       commandOn('get', pod),
     ].join('\n'),
   });
-}
-
-function waitsForVolumes(pod: Pod): boolean {
-  const reasons = containersOf(pod).map(({ status }) => status.state?.waiting?.reason);
-  return reasons.includes('ContainerCreating') || reasons.every((reason) => reason === 'PodInitializing');
 }
 
 function explain(failure: NfsFailure, node: string): { readonly cause: string; readonly advice: readonly string[] } {

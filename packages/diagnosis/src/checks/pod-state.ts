@@ -86,3 +86,8 @@ export function blocksItsReplacement(view: ClusterView, pod: Pod): boolean {
   const isOld = labels?.['controller-revision-hash'] !== status.updateRevision && deletionTimestamp === undefined;
   return isOld && view.ageMs(since) > replaceMs;
 }
+
+export function waitsForVolumes(pod: Pod): boolean {
+  const reasons = containersOf(pod).map(({ status }) => status.state?.waiting?.reason);
+  return reasons.includes('ContainerCreating') || reasons.every((reason) => reason === 'PodInitializing');
+}

@@ -12,6 +12,7 @@ import { checkConfiguration } from './configuration.ts';
 import { checkCrashes } from './crashes.ts';
 import { checkImages } from './images.ts';
 import { isNodeLost } from './nodes.ts';
+import { checkPodCertificates } from './pod-certificates.ts';
 import { blocksItsReplacement, containersOf, isFailureCurrent } from './pod-state.ts';
 import { checkImpossibleProbes, checkReadinessProbes } from './probes.ts';
 import { checkRunningContainers } from './running-containers.ts';
@@ -77,6 +78,7 @@ function* checkBoundPod(view: ClusterView, pod: Pod): Iterable<Observation> {
   if (isPodReady(pod)) return;
   yield* checkImages(view, pod);
   yield* checkConfiguration(view, pod);
+  yield* checkPodCertificates(view, pod);
   yield* checkVolumes(view, pod);
   yield* checkSizeLimits(view, pod);
   yield* checkReadinessProbes(view, pod);

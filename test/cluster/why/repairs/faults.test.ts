@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { web } from '../set-ups/set-up.ts';
 import { startSimulated } from '../simulated-cluster.ts';
+import { certificateFaults } from './certificate-faults.ts';
 import { gatewayFaults } from './gateway-faults.ts';
 import { hostFaults } from './host-faults.ts';
 import { nfsFaults } from './nfs-faults.ts';
@@ -8,7 +9,9 @@ import { objectFaults } from './object-faults.ts';
 import { findRepair, problemsOf, runRepair } from './run-repair.ts';
 import type { Case, Step } from './steps.ts';
 
-const cases = [objectFaults, hostFaults, nfsFaults, gatewayFaults].flatMap((table) => Object.entries<Case>(table));
+const cases = [objectFaults, hostFaults, nfsFaults, gatewayFaults, certificateFaults].flatMap((table) =>
+  Object.entries<Case>(table),
+);
 
 test.for(cases)('%s is repaired', async ([name, { steps, options, ask, after = [], ...input }]) => {
   await using cluster = await startSimulated('10s', options);

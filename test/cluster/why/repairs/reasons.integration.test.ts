@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Reason } from '@wherry/diagnosis';
 import { expect, test } from 'vitest';
+import { certificateFaults } from './certificate-faults.ts';
 import { gatewayFaults } from './gateway-faults.ts';
 import { hostFaults } from './host-faults.ts';
 import { objectFaults } from './object-faults.ts';
@@ -12,7 +13,7 @@ type FirstWord<Name extends string> = Name extends `${infer Word} ${string}` ? W
 /** The test that runs the repair of each reason. The type check fails if a reason has no row in any table. */
 const repairTests: Record<Reason, string> = {
   ...testedIn('../every-workload.test.ts', podFaults),
-  ...testedIn('faults.test.ts', { ...objectFaults, ...hostFaults, ...gatewayFaults }),
+  ...testedIn('faults.test.ts', { ...objectFaults, ...hostFaults, ...gatewayFaults, ...certificateFaults }),
   InvalidCertificate: '../ingresses.integration.test.ts',
   CertificateFailed: '../ingresses.integration.test.ts',
   CertificatesNotOrdered: '../ingresses.integration.test.ts',

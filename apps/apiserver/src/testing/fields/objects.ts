@@ -64,10 +64,6 @@ const use = (path: string, value: unknown, changes?: object): WarningExample => 
 const annotation = (key: string, value: string, prefix = '') => use(`${prefix}metadata.annotations[${key}]`, value);
 const bandwidth = (prefix: string) => annotation('kubernetes.io/egress-bandwidth', '1M', prefix);
 const withVolume = (source: object) => ({ spec: { volumes: [{ name: 'v', ...source }] } });
-const projections = {
-  clusterTrustBundle: { name: 'a', path: 'a' },
-  podCertificate: { signerName: 'example.com/a', keyType: 'ED25519', credentialBundlePath: 'a' },
-};
 
 /** Warnings that the tables of fields do not contain: about annotations, pods and templates. */
 export const moreExamples: Readonly<Record<string, readonly WarningExample[]>> = {
@@ -95,9 +91,6 @@ export const moreExamples: Readonly<Record<string, readonly WarningExample[]>> =
     ),
     ...Object.entries(unsupportedSources).map(([type, source]) =>
       use(`spec.volumes[*].${type}`, source, withVolume({})),
-    ),
-    ...Object.entries(projections).map(([type, source]) =>
-      use(`spec.volumes[*].projected.sources[*].${type}`, source, withVolume({})),
     ),
   ],
   'v1 PodTemplate': [bandwidth('template.')],

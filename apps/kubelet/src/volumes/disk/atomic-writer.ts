@@ -57,6 +57,12 @@ export async function writeVolumeFiles(dir: string, payload: VolumeFiles, group:
   return true;
 }
 
+/** Returns the files of a volume by their normalized paths, or undefined if the volume has never been written. */
+export async function readVolumeFiles(dir: string): Promise<Map<string, Buffer> | undefined> {
+  const current = await readlink(join(dir, dataLink)).catch(ignoreMissing);
+  return current === undefined ? undefined : readFiles(join(dir, current));
+}
+
 /**
  * Reports whether the path is relative, stays in the volume, and does not begin with `..`, which the writer uses for
  * its own names.
@@ -67,16 +73,19 @@ export function isSafeVolumePath(path: string): boolean {
 }
 
 async function hasSameFiles(dir: string, payload: VolumeFiles): Promise<boolean> {
+  const files = await readFiles(dir);
+  return files?.size === payload.size && files.entries().every(([path, data]) => payload.get(path)?.data.equals(data));
+}
+
+async function readFiles(dir: string): Promise<Map<string, Buffer> | undefined> {
   const found = await readdir(dir, { recursive: true, withFileTypes: true }).catch(ignoreMissing);
-  if (found === undefined) return false;
-  const files = found.filter((entry) => entry.isFile());
-  if (files.length !== payload.size) return false;
-  for (const entry of files) {
+  if (found === undefined) return undefined;
+  const files = new Map<string, Buffer>();
+  for (const entry of found) {
     const full = join(entry.parentPath, entry.name);
-    const file = payload.get(full.slice(dir.length + 1));
-    if (file === undefined || !file.data.equals(await readFile(full))) return false;
+    if (entry.isFile()) files.set(full.slice(dir.length + 1), await readFile(full));
   }
-  return true;
+  return files;
 }
 
 async function linkNames(dir: string, payload: VolumeFiles): Promise<void> {

@@ -1,6 +1,14 @@
 /** Thrown if a volume cannot be set up yet. The message is upstream's. */
 export class VolumeError extends Error {}
 
+/** Thrown if a volume could not be set up. The message is upstream's. */
+export class VolumeSetupError extends Error {
+  constructor(volume: string, cause: unknown) {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    super(`MountVolume.SetUp failed for volume "${volume}" : ${reason}`, { cause });
+  }
+}
+
 /** Thrown while a volume is set up in the background. Its plugin reports failures, and wakes the pod when it is ready. */
 export class VolumePendingError extends Error {
   /** Reports whether the volume has become ready since this error was thrown. */

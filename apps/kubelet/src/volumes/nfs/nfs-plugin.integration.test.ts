@@ -8,7 +8,8 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { FieldContext } from '../../env/field-ref.ts';
 import type { Logger } from '../../logger.ts';
 import { mountsBelow } from '../disk/mounts.ts';
-import { VolumeManager, VolumeSetupError, type VolumeSources } from '../volume-manager.ts';
+import { VolumeSetupError } from '../disk/volume-error.ts';
+import { VolumeManager, type VolumeSources } from '../volume-manager.ts';
 import { detachBelow } from './mount.ts';
 import { SharedFolderCleaner } from './shared-cleaner.ts';
 

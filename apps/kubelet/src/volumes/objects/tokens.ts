@@ -15,6 +15,9 @@ interface CachedToken {
 /** Returns the token for a projected volume, or throws the error of the token request. */
 export type TokenLookup = (projection: ServiceAccountTokenProjection) => string;
 
+/** Thrown if the request for a token has failed. The pod is not notified when to try again. */
+export class TokenError extends VolumeError {}
+
 type TokenAudience = Pick<ServiceAccountTokenProjection, 'audience' | 'expirationSeconds'>;
 
 const defaultSeconds = 3_600;
@@ -56,7 +59,7 @@ export class ServiceAccountTokens {
     return (projection) => {
       const token = found.get(keyOf(pod, projection));
       if (typeof token === 'string') return token;
-      throw new VolumeError(`failed to fetch token: ${token?.message ?? 'not requested'}`, { cause: token });
+      throw new TokenError(`failed to fetch token: ${token?.message ?? 'not requested'}`, { cause: token });
     };
   }
 

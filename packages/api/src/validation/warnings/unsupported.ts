@@ -167,13 +167,6 @@ const podFields: readonly Unsupported<PodTemplateSpec>[] = [
       hasVolume((volume) => volume[type] !== undefined),
     ],
   ),
-  ...(['clusterTrustBundle', 'podCertificate'] as const).map(
-    (type): Unsupported<PodTemplateSpec> => [
-      `spec.volumes[*].projected.sources[*].${type}`,
-      'Wherry writes no files for this source',
-      hasVolume(({ projected }) => projected?.sources?.some((source) => source[type] !== undefined) === true),
-    ],
-  ),
   [
     'spec.resourceClaims',
     'Wherry has no dynamic resource allocation, so the pod does not start',

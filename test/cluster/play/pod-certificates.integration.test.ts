@@ -37,7 +37,7 @@ function reader(source: object, files: string) {
 function printed({ client }: Cluster): Promise<string> {
   return eventually(async () => {
     const { body } = await client.raw({ method: 'GET', path: '/api/v1/namespaces/default/pods/web/log' });
-    expect(String(body)).toContain('===');
+    expect(String(body)).toMatch(/-----END CERTIFICATE-----\n$/);
     return String(body).split('===\n').at(-1)!;
   });
 }

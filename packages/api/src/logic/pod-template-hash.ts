@@ -21,6 +21,7 @@ export function podTemplateHash(template: PodTemplateSpec, collisionCount?: numb
  * such as `hostNetwork: false`, which the apiserver now omits. Such a difference must not cause a rollout.
  */
 export function samePodTemplate(a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean {
+  if (!semanticEqual(bundleSelectors(a), bundleSelectors(b))) return false;
   return semanticEqual(a, b) || semanticEqual(decode(PodTemplateSpec, a).object, decode(PodTemplateSpec, b).object);
 }
 
@@ -29,6 +30,12 @@ export function safeEncodeString(text: string): string {
   let result = '';
   for (let i = 0; i < text.length; i++) result += safeNameAlphabet.charAt(text.charCodeAt(i) % safeNameAlphabet.length);
   return result;
+}
+
+/** Returns for each trust bundle whether it has a selector. An empty one matches all bundles, and a missing one none. */
+function bundleSelectors(template: PodTemplateSpec | undefined): boolean[] {
+  const sources = template?.spec?.volumes?.flatMap(({ projected }) => projected?.sources ?? []) ?? [];
+  return sources.flatMap(({ clusterTrustBundle: bundle }) => (bundle ? [Boolean(bundle.labelSelector)] : []));
 }
 
 function fnv1a(seed: number, text: string): number {

@@ -141,3 +141,13 @@ test('the menus stop and start the controllers, the scheduler and a node, and mo
   await tab.sees(nodeOfPod, /^node-\d$/);
   expect(await tab.page.getByRole('alert').textContent()).toBe('');
 });
+
+test('a pod that needs a certificate reports that a browser cannot make one', async () => {
+  const tab = await openTab();
+  const sources = [{ podCertificate: { signerName: 'example.com/pods', keyType: 'ED25519', keyPath: 'key' } }];
+  const containers = [{ name: 'web', image: 'nginx', volumeMounts: [{ name: 'v', mountPath: '/v' }] }];
+  const spec = { containers, volumes: [{ name: 'v', projected: { sources } }] };
+  await tab.run(`k run web --image=nginx --overrides='${JSON.stringify({ spec })}'`);
+  await tab.paste("k get events -w -o custom-columns=:message | grep -o 'not av.*browser'\n");
+  await tab.shows('not available in a browser');
+});

@@ -17,7 +17,6 @@ export async function openIpvsBackend(
 ): Promise<ProxyBackend> {
   await kernel.checkIpvs(family, scheduler);
   const rules = await openIptablesBackend(family, registry, log, ipvsBalancer);
-  log.warn({ scheduler }, 'using IPVS, which Kubernetes has deprecated in favour of nftables');
   /** The state of the kernel after the last sync; undefined if that sync has failed. */
   let last: { readonly addresses: Set<string>; readonly listed: ListedServers } | undefined;
   return {

@@ -18,6 +18,7 @@ import {
 import { ClusterView } from './cluster-view.ts';
 import { nodeNameOf } from './proxy-config.ts';
 import { sizeConntrackTable } from './conntrack-size.ts';
+import { warnAboutIpvs } from './deprecation.ts';
 import { FamilyProxies } from './family-proxies.ts';
 import { ProxyMetrics } from './metrics.ts';
 import { findMode } from './modes.ts';
@@ -89,6 +90,7 @@ export async function runProxy(context: ProxyContext): Promise<void> {
     await cluster.waitForSync(signal);
     if (flags.nodeportAddresses.includes('primary')) await cluster.waitForNode(signal);
     log.info({ mode: mode.name, services: cluster.serviceViews().length }, 'caches are synced');
+    if (mode.name === 'ipvs') warnAboutIpvs(client, nodeNameOf(flags), log);
     await proxies.run(signal);
   };
   await Promise.all([

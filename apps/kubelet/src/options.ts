@@ -84,6 +84,7 @@ export const kubeletFlags = {
     { min: 1_000 },
   ),
   enableSystemLogHandler: booleanFlag("Serve the files in /var/log at the path /logs/ of the kubelet's API", true),
+  enableSystemLogQuery: booleanFlag("Also serve the logs of the host's services, at /logs/?query=NAME", false),
   clusterDns: listFlag("IP addresses of the cluster's DNS server, for pods with dnsPolicy ClusterFirst", [], {
     flag: 'cluster-dns',
   }),

@@ -47,3 +47,4 @@ export { createStrategicPatch, createThreeWayPatch } from './patch/three-way-pat
 export { strategicMergePatch } from './patch/strategic-merge-patch.ts';
 export { runAtOnce, type Steps } from './steps.ts';
 export type { StoreIdentity } from './store-identity.ts';
+export { isRfc3339Time } from './decoding/decode-scalar.ts';

@@ -13,8 +13,16 @@ import { toServiceError } from './error.ts';
 import type { Decoded, Input, Method, Methods, Service } from './schema.ts';
 
 type Unary<Q, R> = (request: Q) => R | Promise<R>;
-/** The stream ends when the promise resolves. The signal is aborted when the client has gone. */
-type Streaming<Q, R> = (request: Q, send: (response: R) => void, signal: AbortSignal) => Promise<void>;
+/**
+ * The stream ends when the promise resolves. The signal is aborted when the client has gone. `drained` waits for a
+ * client that reads slowly.
+ */
+type Streaming<Q, R> = (
+  request: Q,
+  send: (response: R) => void,
+  signal: AbortSignal,
+  drained: () => Promise<void>,
+) => Promise<void>;
 
 /** A call without a handler fails with the status Unimplemented. */
 export type Handlers<M extends Methods> = {
@@ -85,7 +93,10 @@ function streamHandler(handler: Streaming<unknown, unknown>) {
   return (stream: ServerWritableStream<unknown, unknown>): void => {
     const gone = new AbortController();
     stream.once('cancelled', () => gone.abort());
-    Promise.try(handler, stream.request, (response: unknown) => void stream.write(response), gone.signal).then(
+    const drained = async (): Promise<void> => {
+      if (stream.writableNeedDrain) await once(stream, 'drain', { signal: gone.signal });
+    };
+    Promise.try(handler, stream.request, (response: unknown) => void stream.write(response), gone.signal, drained).then(
       () => stream.end(),
       (error: unknown) => stream.emit('error', toServiceError(error)),
     );

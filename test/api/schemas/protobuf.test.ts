@@ -1,16 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { apiVersionOf, resources } from '@wherry/api';
+import {
+  decodeProtobufEnvelope,
+  encodeProtobufEnvelope,
+  encodeProtobufMessage,
+  protobufMessageForSchema,
+  type ProtobufMessage,
+} from '@wherry/api/protobuf';
 import { type Schema, decode } from '@wherry/apimachinery';
 import type { Field } from 'protobufjs';
 import { expect, test } from 'vitest';
 import { decodeProtobufBody } from '../../../apps/apiserver/src/encoding/protobuf/decode-body.ts';
-import { decodeProtobufEnvelope } from '../../../apps/apiserver/src/encoding/protobuf/decode.ts';
-import { encodeProtobufEnvelope, encodeProtobufMessage } from '../../../apps/apiserver/src/encoding/protobuf/encode.ts';
-import {
-  protobufMessageForSchema,
-  type ProtobufMessage,
-} from '../../../apps/apiserver/src/encoding/protobuf/messages.ts';
 import { protobufSchemas } from '../../../apps/apiserver/src/testing/protobuf-schemas.ts';
 import { readUpstreamMessages, upstreamFiles } from './upstream-messages.ts';
 

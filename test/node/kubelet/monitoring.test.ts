@@ -49,6 +49,8 @@ test('the kubelet lists its running pods and the log files of the node', async (
       { metadata: { name: 'talks', namespace: 'default' }, spec: { containers: [{ name: 'app', image: node.image }] } },
     ],
   });
+  const deletion = node.client.raw({ method: 'DELETE', path: '/api/v1/nodes/node/proxy/runningpods/' });
+  await expect(deletion).rejects.toMatchObject({ code: 405 });
   const [name = ''] = await logFiles();
   const dir = await mkdtemp('/var/log/kubelet-test-');
   onTestFinished(() => rm(dir, { recursive: true }));

@@ -1,5 +1,5 @@
+import { ProtobufWriter } from '@wherry/api/protobuf';
 import { isNumeric } from '@wherry/apimachinery';
-import { ProtobufWriter } from '../encoding/protobuf/protobuf-writer.ts';
 
 /**
  * This file encodes OpenAPI v2 documents in protobuf. The message is openapi_v2.Document of gnostic, with the field

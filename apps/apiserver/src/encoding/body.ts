@@ -80,7 +80,7 @@ export async function parseUncountedBody(
 
 /** Parses a protobuf body, which Go clients send for built-in kinds. The decoder is loaded on first use. */
 async function parseProtobuf(body: Buffer, schema: ObjectSchema): Promise<unknown> {
-  const { decodeProtobufEnvelope, decodeProtobufMessage } = await import('./protobuf/decode.ts');
+  const { decodeProtobufEnvelope, decodeProtobufMessage } = await import('@wherry/api/protobuf');
   await pauseIfBlocking();
   try {
     const { apiVersion, kind, raw } = decodeProtobufEnvelope(body);

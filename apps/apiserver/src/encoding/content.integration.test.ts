@@ -2,16 +2,20 @@ import { connect as connect2 } from 'node:http2';
 import { request as httpsRequest } from 'node:https';
 import { gunzipSync } from 'node:zlib';
 import { ConfigMap, configMaps, Pod, pods } from '@wherry/api';
+import {
+  decodeProtobufMessage,
+  decodeProtobufEnvelope,
+  encodeProtobufEnvelope,
+  encodeProtobufMessage,
+  ProtobufReader,
+} from '@wherry/api/protobuf';
 import type { ObjectSchema } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { eventually } from '@wherry/harness/wait';
 import { configMap, pod } from '../testing/objects.ts';
-import { decodeProtobufMessage, decodeProtobufEnvelope } from './protobuf/decode.ts';
-import { encodeProtobufEnvelope, encodeProtobufMessage } from './protobuf/encode.ts';
 import { findProtobufSchema } from './protobuf/find-schema.ts';
-import { ProtobufReader } from './protobuf/protobuf-reader.ts';
 
 let cluster: TestApiserver;
 beforeAll(async () => {

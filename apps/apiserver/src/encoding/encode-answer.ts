@@ -58,7 +58,7 @@ async function reencode(
   const { findProtobufSchema } = await import('./protobuf/find-schema.ts');
   const schema = findProtobufSchema(apiVersion, kind);
   if (schema === undefined) return answer;
-  const { encodeProtobufEnvelope, encodeProtobufMessage } = await import('./protobuf/encode.ts');
+  const { encodeProtobufEnvelope, encodeProtobufMessage } = await import('@wherry/api/protobuf');
   return {
     ...answer,
     contentType: protobufMediaType,

@@ -1,5 +1,5 @@
 import { apiVersionOf, type Resource } from '@wherry/api';
-import { encodeProtobufEnvelope, encodeProtobufMessage } from '../encoding/protobuf/encode.ts';
+import { encodeProtobufEnvelope, encodeProtobufMessage } from '@wherry/api/protobuf';
 import type { Json } from './maximal.ts';
 import type { Random } from './random.ts';
 import { changeBytes, changeValue, strangeText, strangeValue } from './strange-values.ts';

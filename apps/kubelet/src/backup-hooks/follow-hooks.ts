@@ -34,7 +34,12 @@ export function followBackupHooks(
     clearTimeout(retry);
     try {
       mkdirSync(folder, { recursive: true, mode: 0o700 });
-      listening ??= listenOnKubeletSocket(folder, () => loadServer(parts, hookedPods), parts.log, signal);
+      listening ??= listenOnKubeletSocket(
+        join(folder, 'kubelet.sock'),
+        () => loadServer(parts, hookedPods),
+        parts.log,
+        signal,
+      );
       writeFileAtomicallySync(join(folder, backupHooks.recordName), text);
       written = text;
     } catch (error) {

@@ -115,6 +115,14 @@ describe('limits of local storage', () => {
     expect(findExceededStorageLimit(both, true)).toBeUndefined();
   });
 
+  test('a sidecar may not exceed its limit', () => {
+    const usage = pod('p', { resources: { limits }, rootfsBytes: 2000 });
+    const initContainers = usage.pod.spec.containers.map((container) => ({ ...container, restartPolicy: 'Always' }));
+    const withSidecar = { ...usage.pod, spec: { initContainers, containers: [{ name: 'main' }] } };
+    expect(hasStorageLimit(withSidecar)).toBe(true);
+    expect(findExceededStorageLimit({ ...usage, pod: withSidecar }, false)?.signal).toBe('ephemeralcontainerfs.limit');
+  });
+
   test('files are only measured for pods with a limit', () => {
     expect(hasStorageLimit(pod('p', {}).pod)).toBe(false);
     expect(hasStorageLimit(pod('p', { sizeLimit: '1Ki' }).pod)).toBe(true);

@@ -1,5 +1,6 @@
 import { quantityValue } from '@wherry/apimachinery';
-import { podLimits, type Pod } from '@wherry/api';
+import { podLimits, type Container, type Pod } from '@wherry/api';
+import { initContainers, isSidecar } from '../pod/state/pod-properties.ts';
 import { diskBytes, type PodUsage } from './pod-usage.ts';
 import { formatAmount } from './thresholds.ts';
 
@@ -11,9 +12,9 @@ export interface ExceededStorageLimit {
 }
 
 /** Reports whether the pod has a limit for local storage, so that its files must be measured. */
-export function hasStorageLimit({ spec }: Pod): boolean {
-  const hasLimit = spec.containers.some(({ resources }) => resources?.limits?.['ephemeral-storage'] !== undefined);
-  return hasLimit || (spec.volumes ?? []).some(({ emptyDir }) => emptyDir?.sizeLimit !== undefined);
+export function hasStorageLimit(pod: Pod): boolean {
+  const hasLimit = limitsOf(appsAndSidecars(pod)).length > 0;
+  return hasLimit || (pod.spec.volumes ?? []).some(({ emptyDir }) => emptyDir?.sizeLimit !== undefined);
 }
 
 /**
@@ -30,21 +31,29 @@ export function findExceededStorageLimit(usage: PodUsage, hasImageFs: boolean): 
     const message = `Usage of EmptyDir volume "${name}" exceeds the limit "${limit}". `;
     return { signal: 'emptydirfs.limit', message };
   }
-  const limits = pod.spec.containers.flatMap(({ name, resources }) => {
-    const text = resources?.limits?.['ephemeral-storage'];
-    return text === undefined || quantityValue(text) === 0 ? [] : { name, text, bytes: quantityValue(text) };
-  });
-  if (limits.length === 0) return undefined;
+  // The limit of a sidecar alone does not limit the other containers.
+  const hasTotal = limitsOf(pod.spec.containers).length > 0;
   const total = podLimits(pod).ephemeralStorageBytes;
-  if (diskBytes(usage, { rootfs: true, logsAndVolumes: true }) > total) {
+  if (hasTotal && diskBytes(usage, { rootfs: true, logsAndVolumes: true }) > total) {
     const message = `Pod ephemeral local storage usage exceeds the total limit of containers ${formatAmount(total)}. `;
     return { signal: 'ephemeralpodfs.limit', message };
   }
-  const exceeded = limits.find(({ name, bytes }) => {
+  const exceeded = limitsOf(appsAndSidecars(pod)).find(({ name, bytes }) => {
     const found = containers.find((container) => container.name === name);
     return found !== undefined && found.logBytes + (hasImageFs ? 0 : found.rootfsBytes) > bytes;
   });
   if (exceeded === undefined) return undefined;
   const message = `Container ${exceeded.name} exceeded its local ephemeral storage limit "${exceeded.text}". `;
   return { signal: 'ephemeralcontainerfs.limit', message };
+}
+
+function appsAndSidecars(pod: Pod): Container[] {
+  return [...pod.spec.containers, ...initContainers(pod).filter(isSidecar)];
+}
+
+function limitsOf(containers: readonly Container[]): { name: string; text: string; bytes: number }[] {
+  return containers.flatMap(({ name, resources }) => {
+    const text = resources?.limits?.['ephemeral-storage'];
+    return text === undefined || quantityValue(text) === 0 ? [] : { name, text, bytes: quantityValue(text) };
+  });
 }

@@ -13,7 +13,7 @@ export function configz(options: KubeletOptions, { cgroupDriver }: Pick<RuntimeI
       staticPodPath: options.staticPodPath,
       fileCheckFrequency: formatDuration(options.fileCheckFrequency),
       enableSystemLogHandler: options.enableSystemLogHandler,
-      enableSystemLogQuery: false,
+      enableSystemLogQuery: options.enableSystemLogQuery,
       readOnlyPort: 0,
       streamingConnectionIdleTimeout: formatDuration(options.streamingConnectionIdleTimeout),
       makeIPTablesUtilChains: true,

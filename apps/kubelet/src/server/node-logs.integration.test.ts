@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { HttpError } from './http-error.ts';
-import { serveNodeLogs } from './node-logs.ts';
+import { NodeLogs } from './node-logs.ts';
 
 let root: string;
 let server: Server;
@@ -24,8 +24,11 @@ beforeAll(async () => {
   for (const [name, target] of Object.entries(links)) await symlink(target, join(dir, 'pods', name));
   execFileSync('mkfifo', [join(dir, 'pods/pipe')]);
   const options = { dir, containerLogs: () => [join(root, 'container.log')] };
+  await mkdir(join(dir, 'wherry'));
+  await writeFile(join(dir, 'wherry/example.log'), 'started');
   server = createServer((incoming, response) => {
-    serveNodeLogs(options, incoming, response).catch((error: unknown) => {
+    const enableSystemLogQuery = incoming.headers['queries'] !== 'off';
+    new NodeLogs(options, { enableSystemLogQuery }).serve(incoming, response).catch((error: unknown) => {
       response.writeHead(error instanceof HttpError ? error.code : 500).end();
     });
   }).listen(0, '127.0.0.1');
@@ -45,7 +48,7 @@ async function get(path: string, headers = {}, method = 'GET'): Promise<string> 
 
 test('a directory is a list of links, in which names stay text', async () => {
   expect(await get('/logs/')).toContain(
-    '<pre>\n<a href="%3Cb%3E%20%231">&#60;b&#62; #1</a>\n<a href="pods/">pods/</a>\n<a href="syslog">syslog</a>\n</pre>\n',
+    '<pre>\n<a href="%3Cb%3E%20%231">&#60;b&#62; #1</a>\n<a href="pods/">pods/</a>\n<a href="syslog">syslog</a>\n<a href="wherry/">wherry/</a>\n</pre>\n',
   );
 });
 
@@ -56,6 +59,15 @@ test.each([
   ['/logs/pods/0.log', '200 hello'],
   ['/logs/pods', '301 ./pods/'],
   ['/logs', '301 ./logs/'],
+  ['/logs/?query=/syslog', '200 0123456789'],
+  ['/logs/?query=example&query=absent', '200 started\nlog not found for absent\n'],
+  [
+    '/logs/?query=example&tailLines=1',
+    '200 \noptions present and query resolved to log files for [example]\ntry without specifying options\n',
+  ],
+  ['/logs/?query=../log-private/key', '406 '],
+  ['/logs/?query=pods/file', '406 '],
+  ['/logs/?query=pods/pipe', '406 '],
 ])('%s is answered with %j', async (path, expected) => {
   expect(await get(path)).toBe(expected);
 });
@@ -88,4 +100,8 @@ test.each([
 
 test('logs can only be read', async () => {
   expect(await get('/logs/syslog', {}, 'DELETE')).toBe('405 ');
+});
+
+test('without the flag, a query is ignored', async () => {
+  expect(await get('/logs/?query=example', { queries: 'off' })).toBe(await get('/logs/'));
 });

@@ -14,7 +14,7 @@ import { HttpError } from './http-error.ts';
 import { KubeletAuth } from './kubelet-auth.ts';
 import { parseLogOptions } from './logs.ts';
 import { MonitoringEndpoints, type MonitoringOptions } from './monitoring.ts';
-import { serveNodeLogs } from './node-logs.ts';
+import { NodeLogs } from './node-logs.ts';
 import { refuseUpgrade, serveCommand, servePortForward, type StreamRequest } from './pod-streams.ts';
 import type { ForwardedPod } from './port-forward.ts';
 import { createChannelSession } from './remote-session.ts';
@@ -35,6 +35,7 @@ export interface KubeletServerOptions extends MonitoringOptions {
 }
 
 const debuggingPaths = ['/configz', '/healthz', '/metrics', '/pods', '/stats'];
+const readOnlyPaths = /^\/(containerLogs|pods|runningpods)(\/|$)/;
 const containerVerbs = new Set(['containerLogs', 'exec', 'attach']);
 /** Maximum size of the URL and the headers of a request, as in upstream. The command of exec is in the URL. */
 const maxHeaderSize = 1 << 20;
@@ -47,6 +48,7 @@ export class KubeletServer {
   readonly #upgrader = new Upgrader();
   readonly #auth: KubeletAuth;
   readonly #monitoring: MonitoringEndpoints;
+  readonly #nodeLogs: NodeLogs;
   readonly #upgraded = new Set<Duplex>();
   #certificate: string;
 
@@ -54,6 +56,10 @@ export class KubeletServer {
     this.#options = options;
     this.#auth = new KubeletAuth(options.parts, options.clientCa !== undefined);
     this.#monitoring = new MonitoringEndpoints(options);
+    this.#nodeLogs = new NodeLogs(
+      { dir: nodeLogsDir, containerLogs: () => this.#containerLogs() },
+      options.configuration,
+    );
     this.#certificate = options.cert;
     // Client certificates are verified after the TLS handshake, so that the client receives an error message.
     const tls = { ...this.#tlsSettings(options), requestCert: true, rejectUnauthorized: false };
@@ -208,6 +214,9 @@ export class KubeletServer {
     const url = new URL(request.url ?? '/', 'https://kubelet');
     const { pathname } = url;
     const { manager, parts } = this.#options;
+    // The method decides the verb that was authorized.
+    if (readOnlyPaths.test(pathname) && request.method !== 'GET' && request.method !== 'HEAD')
+      throw new HttpError(405, '405: Method Not Allowed');
     const page = await this.#statusPage(url, request);
     if (page !== undefined) return send(response, page.status, page.contentType, page.body);
     if (pathname === '/pods' || pathname === '/pods/')
@@ -217,7 +226,10 @@ export class KubeletServer {
       );
     if (pathname === '/runningpods' || pathname === '/runningpods/')
       return sendPods(response, runningPods(parts.containerCache));
-    if (pathname === '/logs' || pathname.startsWith('/logs/')) return this.#nodeLogs(request, response);
+    if (pathname === '/logs' || pathname.startsWith('/logs/')) {
+      if (!this.#options.configuration.enableSystemLogHandler) throw new HttpError(405, 'logs endpoint is disabled.');
+      return this.#nodeLogs.serve(request, response);
+    }
     if (pathname === '/images') {
       return send(response, 200, 'application/json', JSON.stringify(await listNodeImages(parts.imageService)));
     }
@@ -231,12 +243,9 @@ export class KubeletServer {
     await this.#logs(request, response);
   }
 
-  async #nodeLogs(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    if (!this.#options.configuration.enableSystemLogHandler) throw new HttpError(405, 'logs endpoint is disabled.');
+  #containerLogs(): string[] {
     const { containerCache: cache } = this.#options.parts;
-    const containerLogs = (): string[] =>
-      cache.podUids().flatMap((uid) => cache.pod(uid).containers.flatMap(({ logPath }) => logPath ?? []));
-    await serveNodeLogs({ dir: nodeLogsDir, containerLogs }, request, response);
+    return cache.podUids().flatMap((uid) => cache.pod(uid).containers.flatMap(({ logPath }) => logPath ?? []));
   }
 
   async #statusPage({ pathname: path, href }: URL, { headers }: IncomingMessage): Promise<HealthResponse | undefined> {

@@ -19,6 +19,7 @@ const plainFields: readonly FlagKey[] = [
   'containerLogMaxSize',
   'containerRuntimeEndpoint',
   'enableSystemLogHandler',
+  'enableSystemLogQuery',
   'evictionHard',
   'evictionMaxPodGracePeriod',
   'evictionMinimumReclaim',
@@ -74,9 +75,9 @@ const fixedFields: JsonMap = {
   'authorization.mode': 'Webhook',
   cgroupsPerQOS: true,
   enableServer: true,
-  enableSystemLogQuery: false,
   failSwapOn: false,
   makeIPTablesUtilChains: true,
+  memoryReservationPolicy: 'None',
   readOnlyPort: 0,
   registerNode: true,
 };

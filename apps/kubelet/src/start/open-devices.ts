@@ -45,7 +45,7 @@ export function acceptMonitoringAgents(
     const { servePodResources } = await import('../plugins/devices/pod-resources-server.ts');
     return servePodResources(devices, () => manager.activePods, signal);
   };
-  return listenOnKubeletSocket(join(flags.rootDir, 'pod-resources'), serve, log, signal);
+  return listenOnKubeletSocket(join(flags.rootDir, 'pod-resources/kubelet.sock'), serve, log, signal);
 }
 
 /** Returns the handlers for the plugins of devices in plugins_registry, by type. */

@@ -27,6 +27,7 @@ import { NodeObserver, type LocalNode } from '../node/node-observer.ts';
 import { BridgeOpener } from './open-bridge-network.ts';
 import { acceptDevicePlugins, acceptMonitoringAgents, devicePluginHandlers } from './open-devices.ts';
 import { openLocalNode } from './open-local-node.ts';
+import { openPodsApi } from './open-pods-api.ts';
 import type { KubeletContext } from '../options.ts';
 import type { PluginHandler } from '../plugins/plugin-handler.ts';
 import { watchPlugins } from '../plugins/watch-plugins.ts';
@@ -183,7 +184,7 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
   followBackupHooks(parts, podInformer, ownNode, signal);
   running.push(maintainNetwork(), mirrors.run(signal), reclaimNodeResources(context, { ...cluster, changed }));
   running.push(keepVolumesExpanded(parts, () => manager.activePods, signal));
-  running.push(acceptMonitoringAgents(context, parts.devices, manager));
+  running.push(acceptMonitoringAgents(context, parts.devices, manager), openPodsApi(context, manager));
   await Promise.all(running);
 }
 

@@ -29,6 +29,11 @@ async function findWith(images: object) {
 test('a pull goes on without the Secrets that cannot be read or have no name', async () => {
   const { history, events } = await findWith({ pull: async () => undefined, inspect: async () => ({ id: 'id' }) });
   expect(history.pulled['app']).toBe('id');
+  expect(events).toEqual([]);
+});
+
+test('a failed pull reports the Secrets that could not be read', async () => {
+  const { events } = await findWith({ pull: async () => ({ error: 'denied' }) });
   expect(events).toEqual([expect.stringMatching(/^FailedToRetrieveImagePullSecret: .* secrets \(s\);/)]);
 });
 

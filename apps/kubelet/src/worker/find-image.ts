@@ -32,7 +32,7 @@ export async function findImage(worker: PodHandle, pod: Pod, wanted: WantedImage
     return pulled;
   }
   const found = await parts.images
-    .findLocally(image, wanted.pullPolicy, () => pullSecrets(worker, pod))
+    .findLocally(image, wanted.pullPolicy, async () => (await pullSecrets(worker, pod)).secrets)
     .catch((error: unknown) => {
       if (isConnectionError(error)) throw error;
       const message = `Failed to inspect image "${image}": ${(error as Error).message}`;
@@ -73,12 +73,17 @@ async function pull(worker: PodHandle, pod: Pod, wanted: WantedImage, beganMs: n
   const { parts, history } = worker;
   const { key, image } = wanted;
   try {
-    const ofPod = findRegistryCredentials(image, await pullSecrets(worker, pod));
+    const { secrets, missing } = await pullSecrets(worker, pod);
+    const ofPod = findRegistryCredentials(image, secrets);
     const ofNode = await readNodeCredentials(image, parts.rootDir, parts.log);
     const failure = await parts.images.pull(image, [...ofPod, ...ofNode, ...(await askProviders(worker, wanted))]);
     const now = parts.now();
     const found = failure === undefined ? await parts.images.inspect(image) : undefined;
     if (found === undefined) {
+      if (missing.length > 0) {
+        const message = `Unable to retrieve some image pull secrets (${missing.join(', ')}); attempting to pull the image may not succeed.`;
+        recordPodEvent(parts, pod, 'Warning', 'FailedToRetrieveImagePullSecret', message);
+      }
       const error = failure?.error ?? 'image not found after the pull';
       wanted.record('Warning', 'Failed', `Failed to pull image "${image}": ${error}`);
       wanted.record('Warning', 'Failed', 'Error: ErrImagePull');
@@ -101,7 +106,7 @@ async function pull(worker: PodHandle, pod: Pod, wanted: WantedImage, beganMs: n
 }
 
 /** Reads the imagePullSecrets of a pod. Those that cannot be read are skipped, because the registry may not need them. */
-async function pullSecrets({ parts }: PodHandle, pod: Pod): Promise<Secret[]> {
+async function pullSecrets({ parts }: PodHandle, pod: Pod): Promise<{ secrets: Secret[]; missing: string[] }> {
   const { namespace = '' } = pod.metadata;
   const read = async (name: string): Promise<Secret | undefined> => {
     try {
@@ -115,11 +120,7 @@ async function pullSecrets({ parts }: PodHandle, pod: Pod): Promise<Secret[]> {
   const names = [...new Set(pod.spec.imagePullSecrets?.flatMap(({ name }) => name || []))];
   const found = await Promise.all(names.map(read));
   const missing = names.filter((_, index) => found[index] === undefined);
-  if (missing.length > 0) {
-    const message = `Unable to retrieve some image pull secrets (${missing.join(', ')}); attempting to pull the image may not succeed.`;
-    recordPodEvent(parts, pod, 'Warning', 'FailedToRetrieveImagePullSecret', message);
-  }
-  return found.filter((secret) => secret !== undefined);
+  return { secrets: found.filter((secret) => secret !== undefined), missing };
 }
 
 /** As in upstream, the pull goes on without the logins of a provider that has failed. */

@@ -12,6 +12,8 @@ import { PodWorker } from './pod-worker.ts';
 
 /** Manages the pods of this node. It admits new pods, grants resizes, and runs one worker for each pod. */
 export class PodManager {
+  /** Functions that are called when a pod or its status may have changed. */
+  readonly listeners = new Set<() => void>();
   readonly #parts: KubeletComponents;
   readonly #allowedSysctls: readonly string[];
   readonly #workers = new Map<string, PodWorker>();
@@ -127,8 +129,10 @@ export class PodManager {
 
   #begin(pod: Pod): PodWorker {
     const uid = pod.metadata.uid ?? '';
-    const worker = new PodWorker(this.#parts, pod, () => {
+    const onChange = (): void => this.listeners.forEach((listener) => listener());
+    const worker = new PodWorker(this.#parts, pod, onChange, () => {
       this.#workers.delete(uid);
+      onChange();
       this.#retryResizes();
       // Another container of the pod may have been found in the meantime. It must be removed too.
       if (this.#parts.containerCache.identityOf(uid) !== undefined) this.wake(uid);

@@ -46,6 +46,7 @@ export class PodWorker implements PodHandle {
   readonly uid: string;
   readonly history: PodHistory;
   readonly parts: KubeletComponents;
+  readonly #onChange: () => void;
   readonly #onEnd: (uid: string) => void;
   readonly #loop = new SyncLoop(
     () => this.#sync(),
@@ -72,10 +73,11 @@ export class PodWorker implements PodHandle {
    */
   #receivedAtMs: number | undefined;
 
-  constructor(parts: KubeletComponents, pod: Pod, onEnd: (uid: string) => void) {
+  constructor(parts: KubeletComponents, pod: Pod, onChange: () => void, onEnd: (uid: string) => void) {
     this.parts = parts;
     this.uid = pod.metadata.uid ?? '';
     this.#pod = pod;
+    this.#onChange = onChange;
     this.#onEnd = onEnd;
     const startTime = pod.status?.startTime;
     this.history = newPodHistory(startTime === undefined ? parts.now() : Date.parse(startTime));
@@ -114,6 +116,7 @@ export class PodWorker implements PodHandle {
     this.#pod = pod;
     if (this.#operation === 'sync') this.#operation = 'update';
     this.parts.statuses.observe(pod);
+    this.#onChange();
     this.wake();
   }
 
@@ -122,6 +125,7 @@ export class PodWorker implements PodHandle {
     this.#trace.observe(this.#pod, pod);
     this.#pod = pod;
     this.#removed = true;
+    this.#onChange();
     this.wake();
   }
 
@@ -207,6 +211,7 @@ export class PodWorker implements PodHandle {
       }
       this.parts.metrics.countTerminations(this.#reported ?? this.#pod.status, status);
       this.#reported = status;
+      this.#onChange();
       this.#measureStart(status);
       if (isStaticPod(this.#pod)) this.parts.staticPodChanged();
     }

@@ -59,7 +59,7 @@ function decodeFormat(format: 'byte' | 'date-time' | 'micro-time', value: string
     reportError(findings, `illegal base64 data at input byte ${firstIllegalByte(value)}`);
     return undefined;
   }
-  if (rfc3339Pattern.test(value) && !Number.isNaN(Date.parse(value))) return formatTime(value, format);
+  if (isRfc3339Time(value)) return formatTime(value, format);
   const layout = format === 'date-time' ? '2006-01-02T15:04:05Z07:00' : '2006-01-02T15:04:05.000000Z07:00';
   reportError(
     findings,
@@ -85,4 +85,8 @@ function formatTime(value: string, format: 'date-time' | 'micro-time'): string {
   if (format === 'date-time') return `${seconds}Z`;
   const fraction = /\.(\d+)/.exec(value)?.[1] ?? '';
   return `${seconds}.${fraction.slice(0, 6).padEnd(6, '0')}Z`;
+}
+
+export function isRfc3339Time(text: string): boolean {
+  return rfc3339Pattern.test(text) && !Number.isNaN(Date.parse(text));
 }

@@ -1,8 +1,7 @@
+import { decodeProtobufMessage, decodeProtobufEnvelope, ProtobufReader } from '@wherry/api/protobuf';
 import type { JsonMap } from '@wherry/apimachinery';
-import { decodeProtobufMessage, decodeProtobufEnvelope } from './decode.ts';
 import { findProtobufSchema } from './find-schema.ts';
 import { ListMeta } from './meta-schemas.ts';
-import { ProtobufReader } from './protobuf-reader.ts';
 
 /**
  * Decodes a protobuf response that contains an object or a list. Returns undefined for kinds without a protobuf

@@ -1,12 +1,11 @@
 import { configMaps, Deployment, JSONSchemaProps, type ConfigMap } from '@wherry/api';
+import { decodeProtobufMessage, encodeProtobufMessage } from '@wherry/api/protobuf';
 import { decode } from '@wherry/apimachinery';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cases } from '@wherry/harness/cases';
 import { startTestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { refusal } from '../../testing/objects.ts';
-import { decodeProtobufMessage } from './decode.ts';
-import { encodeProtobufMessage } from './encode.ts';
 
 /** A message as [number, value] pairs. Strings and nested messages are length-delimited, numbers are varints. */
 type Message = [number, string | number | Message | Buffer][];

@@ -1,5 +1,11 @@
 import { apiVersionOf, DeleteOptions, resources, type Resource } from '@wherry/api';
 import {
+  decodeProtobufMessage,
+  encodeProtobufMessage,
+  protobufMessageForSchema,
+  type ProtobufMessage,
+} from '@wherry/api/protobuf';
+import {
   object as objectSchema,
   optional,
   string,
@@ -9,10 +15,7 @@ import {
 } from '@wherry/apimachinery';
 import { expect, test } from 'vitest';
 import { protobufSchemas } from '../../testing/protobuf-schemas.ts';
-import { decodeProtobufMessage } from './decode.ts';
-import { encodeProtobufMessage } from './encode.ts';
 import { findProtobufSchema } from './find-schema.ts';
-import { protobufMessageForSchema, type ProtobufMessage } from './messages.ts';
 
 /** Returns the names of the fields of a message, including those of inline messages. */
 function namesOf(message: ProtobufMessage): string[] {

@@ -1,17 +1,17 @@
 import { apiVersionOf } from '@wherry/api';
-import type { ListMeta, ObjectSchema, Status } from '@wherry/apimachinery';
-import type { Entry } from '../../cache/entry.ts';
-import { MemoryLimit, type ReleasableObject } from '../../cache/memory-limit.ts';
-import { isTimeSliceOver, nextTimeSlice } from '../../event-loop/time-slices.ts';
-import type { WatchEventType } from '../../cache/watcher.ts';
-import { servedObject, type Served } from '../../registry/served.ts';
 import {
   encodeProtobufEnvelope,
   encodeProtobufMessage,
   encodeEnvelopeHeader,
   envelopeTrailer,
   encodeFieldHeader,
-} from '../protobuf/encode.ts';
+} from '@wherry/api/protobuf';
+import type { ListMeta, ObjectSchema, Status } from '@wherry/apimachinery';
+import type { Entry } from '../../cache/entry.ts';
+import { MemoryLimit, type ReleasableObject } from '../../cache/memory-limit.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../../event-loop/time-slices.ts';
+import type { WatchEventType } from '../../cache/watcher.ts';
+import { servedObject, type Served } from '../../registry/served.ts';
 import { findProtobufSchema } from '../protobuf/find-schema.ts';
 import { ListMeta as ListMetaSchema, PartialObjectMetadata } from '../protobuf/meta-schemas.ts';
 import { bookmarkObject } from './json-form.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Logger } from '../../logger.ts';
 import type { Plugin } from '../plugin-handler.ts';
 
@@ -16,21 +16,20 @@ export function listenForDevicePlugins(
   signal: AbortSignal,
 ): Promise<void> {
   const serve = async () => (await import('./registration-server.ts')).serveRegistration(dir, register, log, signal);
-  return listenOnKubeletSocket(dir, serve, log, signal);
+  return listenOnKubeletSocket(join(dir, 'kubelet.sock'), serve, log, signal);
 }
 
 /**
- * Listens on kubelet.sock in a directory until the signal is aborted. If the socket cannot be created, the kubelet runs
- * without it.
+ * Listens on a socket until the signal is aborted. If the socket cannot be created, the kubelet runs without it.
  * @param serve loads gRPC. It is called for the first connection.
  */
 export async function listenOnKubeletSocket(
-  dir: string,
+  path: string,
   serve: () => Promise<(socket: Socket) => void>,
   log: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  const path = join(dir, 'kubelet.sock');
+  const dir = dirname(path);
   const failed = (err: unknown): void => log.warn({ err, path }, 'socket for plugins not served');
   let server: Promise<(socket: Socket) => void> | undefined;
   const listener = createServer({ pauseOnConnect: true }, (socket) => {

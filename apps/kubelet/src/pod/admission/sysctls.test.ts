@@ -9,6 +9,7 @@ function podWith(name: string, spec: Partial<PodSpec> = {}): Pod {
 
 test('safe sysctls are allowed, others only if the node allows them', () => {
   expect(forbiddenSysctl(podWith('net.ipv4.tcp_syncookies'), [])).toBeUndefined();
+  expect(forbiddenSysctl(podWith('net.ipv4.tcp_notsent_lowat'), [])).toBeUndefined();
   expect(forbiddenSysctl(podWith('net/ipv4/tcp_syncookies'), [])).toBeUndefined();
   expect(forbiddenSysctl(podWith('net.core.somaxconn'), [])).toEqual({
     reason: 'SysctlForbidden',

@@ -15,6 +15,8 @@ const safeSysctls: readonly string[] = [
   'net.ipv4.tcp_keepalive_probes',
   'net.ipv4.tcp_rmem',
   'net.ipv4.tcp_wmem',
+  'net.ipv4.tcp_slow_start_after_idle',
+  'net.ipv4.tcp_notsent_lowat',
 ];
 
 const namespaced: readonly (readonly [prefix: string, namespace: 'IPC' | 'Net'])[] = [

@@ -1,13 +1,14 @@
 import type { ContainerStatus, Pod, PodCondition, PodStatus } from '@wherry/api';
+import type { ObservedPod } from '../state/observed-pod.ts';
 import type { ConditionState } from '../state/pod-history.ts';
-import { isSidecar } from '../state/pod-properties.ts';
+import { isSidecar, readySandbox } from '../state/pod-properties.ts';
 
 export interface ConditionInput {
   readonly pod: Pod;
   readonly phase: string;
   readonly initStatuses: readonly ContainerStatus[];
   readonly statuses: readonly ContainerStatus[];
-  readonly sandboxReady: boolean;
+  readonly observed: ObservedPod;
   /** The conditions that only some pods have: those about a resize, and AllContainersRestarting. */
   readonly optional?: readonly ConditionState[];
   /** The condition DisruptionTarget, if the pod was evicted because of its node. */
@@ -37,7 +38,7 @@ export function withOthersConditions(
 export function podConditions(input: ConditionInput, now: string): PodCondition[] {
   const containersReady = findContainersReady(input);
   const findings: ConditionState[] = [
-    { type: 'PodReadyToStartContainers', status: input.sandboxReady ? 'True' : 'False' },
+    findSandboxReady(input.observed),
     findInitialized(input),
     findReady(input.pod, containersReady),
     containersReady,
@@ -109,4 +110,13 @@ function findReady(pod: Pod, containersReady: ConditionState): ConditionState {
   }
   if (messages.length === 0) return { type, status: 'True' };
   return { type, status: 'False', reason: 'ReadinessGatesNotReady', message: messages.join(', ') };
+}
+
+function findSandboxReady(observed: ObservedPod): ConditionState {
+  const type = 'PodReadyToStartContainers';
+  if (readySandbox(observed) !== undefined) return { type, status: 'True' };
+  const notReady = { type, status: 'False', reason: 'PodSandboxNotReady' } as const;
+  const [newest] = observed.sandboxes;
+  if (newest === undefined) return { ...notReady, message: 'no pod sandbox exists' };
+  return { ...notReady, message: newest.running ? 'pod sandbox has no IP address' : 'pod sandbox is not ready' };
 }

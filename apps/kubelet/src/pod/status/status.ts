@@ -65,7 +65,7 @@ export function computePodStatus(inRuntime: PodStatusInput, host: HostAddresses)
       phase,
       initStatuses,
       statuses,
-      sandboxReady: sandbox !== undefined,
+      observed,
       optional: [...(ended ? [] : resizeConditions(input)), ...restartAllConditions(pod, observed, phase)],
       disruption: disruptionOf(input),
     },

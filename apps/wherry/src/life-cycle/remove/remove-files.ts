@@ -79,6 +79,7 @@ export function removeRunFiles(paths: ClusterPaths): void {
     'plugins_registry',
     'device-plugins',
     'pod-resources',
+    'pods-api',
     'device-allocations.json',
   ];
   const kubelet = [...names.map((name) => join(paths.kubeletRoot, name)), ...driverSockets(paths)];

@@ -5,9 +5,8 @@ import { eventually } from '../../harness/wait.ts';
 
 test('with its setting, the kubelet answers queries from the journal', async () => {
   await using hosts = await startHosts(1);
-  await using _cluster = await makeCluster(hosts, 1);
-  const [host] = hosts.all;
-  if (host === undefined) throw new Error('no host');
+  await using cluster = await makeCluster(hosts, 1);
+  const host = cluster.first;
   const query = (filters: string) =>
     host.wherry(['get', '--raw', `/api/v1/nodes/${host.name}/proxy/logs/?query=kubelet&${filters}`]);
   const entries = async (filters: string): Promise<string[]> => {

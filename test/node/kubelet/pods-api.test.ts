@@ -20,7 +20,7 @@ test('an agent on the node lists, gets and watches the pods', async () => {
   await node.create('first', { containers, terminationGracePeriodSeconds: 0 });
   const { metadata } = await node.pod('first', (pod) => pod.status?.phase === 'Running');
 
-  using api = new GrpcClient(`unix://${node.rootDir}/pods-api/pods-api.sock`, podsService, 60_000);
+  using api = new GrpcClient(`unix://${node.rootDir}/root/pods-api/pods-api.sock`, podsService, 60_000);
   await eventually(async () => expect((await api.call('ListPods', {})).pods.map(describe)).toEqual(['first Running']));
   expect(describe((await api.call('GetPod', { podUID: metadata.uid })).pod)).toBe('first Running');
   await expect(api.call('GetPod', { podUID: 'x' })).rejects.toThrow('pod with UID x not found');

@@ -12,6 +12,7 @@ import {
   writeFile,
   type FileHandle,
 } from 'node:fs/promises';
+import { constants as system } from 'node:os';
 import { dirname } from 'node:path';
 import { ignoreMissing, pathOnly } from '../../files.ts';
 import { isMounted, mount, unmount } from './mounts.ts';
@@ -40,8 +41,8 @@ export async function bindSubPath(
   await using handle = await openWithoutLinks(root, inside, create);
   const target = await handle.stat();
   if (await isMounted(mountPoint)) {
-    const bound = await stat(mountPoint);
-    if (bound.dev === target.dev && bound.ino === target.ino) return mountPoint;
+    const bound = await stat(mountPoint).catch(ignoreStale);
+    if (bound?.dev === target.dev && bound.ino === target.ino) return mountPoint;
     // The file was replaced since the container last started, for example by a new version of a ConfigMap.
     await unmount(mountPoint);
   }
@@ -124,4 +125,11 @@ function ignoreExisting(error: NodeJS.ErrnoException): void {
 async function setPermissions(directory: string, mode: number, group: number): Promise<void> {
   if ((await stat(directory)).gid !== group) await chown(directory, 0, group);
   await chmod(directory, mode);
+}
+
+/** A mount gives these errors when the server of its network filesystem or of FUSE has lost it. */
+function ignoreStale(error: NodeJS.ErrnoException): undefined {
+  // Node has no name for ESTALE in `code`.
+  const { ESTALE, ENOTCONN, EIO } = system.errno;
+  if (![ESTALE, ENOTCONN, EIO].includes(-(error.errno ?? 0))) throw error;
 }

@@ -78,6 +78,7 @@ const cases: Record<DaemonName, [string, string][]> = {
   apiserver: [
     ...serving,
     ['encryption-provider-config=~/bad', 'EncryptionConfiguration'],
+    ['admission-control-config-file=~/bad', 'failed to read plugin config'],
     ['audit-policy-file=~/bad', 'loading audit policy file'],
     ['audit-webhook-config-file=~/bad', 'initializing audit webhook'],
     ['audit-log-path=~/bad/audit.log', 'not a directory'],

@@ -35,3 +35,7 @@ test.each([
 ])('the ranges "%s" are rejected', (ranges, message) => {
   expect(() => choose(ranges)).toThrow(message);
 });
+
+test.each(['0.0.0.0', '169.254.1.1', '224.0.0.1'])('%s cannot be advertised', (address) => {
+  expect(() => choose(v4, '::', address)).toThrow('cannot be an endpoint of the Service default/kubernetes');
+});

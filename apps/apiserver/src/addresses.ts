@@ -4,6 +4,7 @@ import type { Logger } from '@wherry/daemon';
 import type { ApiserverOptions } from './options.ts';
 import { ipFamilyOf } from './registry/services/ip-families.ts';
 import { parseServiceRanges, type IpRange } from './registry/services/ip-range.ts';
+import { isProxyableAddress } from './registry/services/proxyable-addresses.ts';
 
 interface AddressFlags {
   readonly advertiseAddress: string | undefined;
@@ -43,7 +44,13 @@ export function chooseAdvertiseAddress(flags: AddressFlags, interfaces = network
  * does not, so it may have any family.
  */
 export function checkAdvertiseAddress(address: string, primary: IpRange): void {
-  if (isLoopback(address) || ipFamilyOf(address) === primary.family) return;
+  if (isLoopback(address)) return;
+  if (!isProxyableAddress(address))
+    throw new Error(
+      `"${address}" cannot be an endpoint of the Service default/kubernetes; ` +
+        'set --advertise-address to an IP address that is not unspecified, link-local or multicast',
+    );
+  if (ipFamilyOf(address) === primary.family) return;
   throw new Error(
     `service IP family "${primary.cidr}" must match public address family "${address}"; ` +
       `set --advertise-address to an ${primary.family} address, or change the first range of --service-cluster-ip-range`,

@@ -11,6 +11,7 @@ import { createAuthorization } from './access/authorization/authorization.ts';
 import type { AuthorizerLink } from './access/authorization/authorizer-chain.ts';
 import type { Access } from './access/external/open-access.ts';
 import { AdmissionDurations } from './admission/durations.ts';
+import type { AdmissionManifests } from './admission/manifests/open-manifests.ts';
 import type { ServerRegistry } from './admission/plugin.ts';
 import { selectAdmissionPlugins } from './admission/plugins.ts';
 import { createStorageEncoding } from './cache/entry.ts';
@@ -41,6 +42,7 @@ export function registryFromOptions(
   options: ApiserverOptions,
   serviceIps: ServiceRanges,
   access: Access,
+  admissionManifests: AdmissionManifests | undefined,
   tracing: ApiserverTracing | undefined,
 ): ServerRegistry {
   const { log } = options;
@@ -55,6 +57,7 @@ export function registryFromOptions(
     authentication: { ...completeAuthenticationOptions(options), ...access.authentication },
     enableAdmissionPlugins: options.enableAdmissionPlugins,
     disableAdmissionPlugins: options.disableAdmissionPlugins,
+    admissionManifests,
     authorizers: access.authorizers,
     now: options.now,
     tracing,
@@ -82,6 +85,7 @@ interface RegistryOptions {
   authentication: AuthenticationOptions & ExternalAuthentication;
   enableAdmissionPlugins: readonly string[];
   disableAdmissionPlugins: readonly string[];
+  admissionManifests: AdmissionManifests | undefined;
   authorizers: readonly AuthorizerLink[];
   /**
    * The clock in milliseconds since the epoch; default: the system's clock. Certificates always use the system's clock.
@@ -140,6 +144,7 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
     hub,
     served,
     admission: selectAdmissionPlugins(options),
+    admissionManifests: options.admissionManifests,
     admissionDurations: new AdmissionDurations(),
     eventLeases,
     retries: new WriteRetries(),

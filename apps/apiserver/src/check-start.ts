@@ -6,6 +6,7 @@ import { readAuthenticationOptions } from './access/authentication/read-authenti
 import { externalAccessOptions } from './access/external/flags.ts';
 import { openAccess } from './access/external/open-access.ts';
 import { chooseAdvertiseAddress } from './addresses.ts';
+import { openAdmissionManifests } from './admission/manifests/open-manifests.ts';
 import { selectAdmissionPlugins } from './admission/plugins.ts';
 import { checkAuditFlags } from './audit/open-auditor.ts';
 import { parsePortRange } from './build-registry.ts';
@@ -21,6 +22,8 @@ export async function checkStart({ flags, given, log, metrics }: CheckContext<ty
   chooseAdvertiseAddress(flags);
   parsePortRange(flags.serviceNodePortRange);
   selectAdmissionPlugins(flags);
+  if (flags.admissionControlConfigFile)
+    await openAdmissionManifests({ path: flags.admissionControlConfigFile }, { log, metrics });
   await checkAuditFlags(flags, log);
   if (flags.etcdServers.length === 0) {
     const { cluster } = await readMemberFlags(flags);

@@ -39,6 +39,9 @@ export const apiserverFlags = {
     'Admission plugins to disable, including default ones',
     defaults.disableAdmissionPlugins,
   ),
+  admissionControlConfigFile: stringFlag(
+    'File with an AdmissionConfiguration: directories with manifests of admission webhooks and policies',
+  ),
   proxyClientCertFile: stringFlag('Client certificate for requests to aggregated API servers (PEM)'),
   proxyClientKeyFile: stringFlag('Private key of --proxy-client-cert-file (PEM)'),
   kubeletClientCertificate: stringFlag('Client certificate for requests to kubelets (PEM)'),

@@ -5,6 +5,7 @@ import type { Storage } from '@wherry/store';
 import type { Registry as MetricsRegistry } from 'prom-client';
 import type { AuthenticationOptions } from './access/authentication/authenticator.ts';
 import type { ExternalAccessOptions } from './access/external/flags.ts';
+import type { AdmissionConfigOptions } from './admission/manifests/open-manifests.ts';
 import type { Auditor } from './audit/auditor.ts';
 import type { FaultInjector } from './request/faults.ts';
 import type { CapacityOptions } from './storage/capacity/capacity.ts';
@@ -47,6 +48,8 @@ export interface ApiserverOptions {
   enableAdmissionPlugins: readonly string[];
   /** Names of admission plugins to disable. */
   disableAdmissionPlugins: readonly string[];
+  /** An AdmissionConfiguration, for webhooks and policies from files. */
+  admissionConfig?: AdmissionConfigOptions | undefined;
   /** Client certificate and CA for requests to kubelets. */
   kubelet?: { cert: string; key: string; ca?: string | undefined } | undefined;
   /** Client certificate for requests to aggregated API servers. */

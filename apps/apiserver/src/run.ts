@@ -88,6 +88,7 @@ async function optionsFromFlags(flags: ApiserverContext['flags']) {
     ...(await readCertificates(flags)),
     enableAdmissionPlugins: flags.enableAdmissionPlugins,
     disableAdmissionPlugins: flags.disableAdmissionPlugins,
+    admissionConfig: flags.admissionControlConfigFile ? { path: flags.admissionControlConfigFile } : undefined,
     authentication: await readAuthenticationOptions(flags),
     authorizationMode: flags.authorizationMode,
     externalAccess: externalAccessOptions(flags, defaults.authorizationMode),

@@ -3,6 +3,7 @@ import { queueMetrics } from '@wherry/daemon/metrics';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openAccess } from './access/external/open-access.ts';
 import { checkAdvertiseAddress, listenAddress, localUrl } from './addresses.ts';
+import { openAdmissionManifests } from './admission/manifests/open-manifests.ts';
 import type { ServerRegistry } from './admission/plugin.ts';
 import { registryFromOptions } from './build-registry.ts';
 import { updatePolicyTypeChecks } from './controllers/admission-policy-status.ts';
@@ -46,9 +47,10 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   const { log, storage } = options;
   const serviceIps = parseServiceRanges(options.serviceClusterIpRange);
   checkAdvertiseAddress(options.advertiseAddress, serviceIps[0]);
+  const manifests = await openAdmissionManifests(options.admissionConfig, options);
   const access = await openAccess(options);
   const rbac = access.authorizers.includes('RBAC');
-  const registry = registryFromOptions(options, serviceIps, access, await loadTracing());
+  const registry = registryFromOptions(options, serviceIps, access, manifests, await loadTracing());
   const eraser = new HistoryEraser(storage, options.capacity?.member);
   const shutdown = new AbortController();
   const stopping = shutdown.signal;
@@ -70,6 +72,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   await loadFromStore(options, registry, stopping);
   void registry.authenticator.prepare();
   access.keepUpdated(registry, stopping);
+  manifests?.keepUpdated(stopping);
   await retryWhileUnavailable('custom-resources', log, stopping, () => customResources.start());
   await aggregator.reconcile();
   const listener = await openListener(app, options);

@@ -8,12 +8,14 @@ import type { SideEffects } from '../registry/strategy.ts';
 import type { RequestContext, User } from '../request/context.ts';
 import type { AdmissionDurations } from './durations.ts';
 import type { Reinvocation } from './dynamic/reinvocation.ts';
+import type { AdmissionManifests } from './manifests/open-manifests.ts';
 
 /** The registry of a running apiserver, with its access control and admission plugins. */
 export interface ServerRegistry extends Registry, AccessControl {
   /** The RBAC authorizer, for the checks against privilege escalation. */
   readonly rbac: RbacAuthorizer;
   readonly admission: readonly AdmissionPlugin[];
+  readonly admissionManifests?: AdmissionManifests | undefined;
   readonly admissionDurations: AdmissionDurations;
 }
 

@@ -174,9 +174,10 @@ test('while the newest state of an object cannot be read, all lists that may con
   cache.markUnreadable('a/x', 4, 'no key');
   const message = 'Internal error occurred: unable to transform key "/registry/configmaps/a/x": no key';
   expect(() => cache.get('a/x')).toThrow(message);
-  expect(() => cache.list()).toThrow(message);
-  expect(() => cache.list('a')).toThrow(message);
-  expect(() => cache.listByIndex('two')).toThrow(message);
+  const ofList = /^failed to read one or more configmaps from the storage: .*configmaps\/a\/x, .*: no key$/;
+  expect(() => cache.list()).toThrow(ofList);
+  expect(() => cache.list('a')).toThrow(ofList);
+  expect(() => cache.listByIndex('two')).toThrow(ofList);
   expect(cache.get('a/y')?.key).toBe('a/y');
   expect(cache.list('b').map(({ key }) => key)).toEqual(['b/z']);
   expect(ended.sort()).toEqual(['', 'index:two', 'namespace:a']);

@@ -9,6 +9,7 @@ import {
   type Entry,
 } from './entry.ts';
 import { LabelIndexes } from './label-index.ts';
+import { unreadableListError } from './unreadable-list.ts';
 import type { CacheEvent, CacheWatcher } from './watcher.ts';
 
 /** Recent events are kept for watches that resume, and for later pages of lists. Older ones are read from the store. */
@@ -118,7 +119,8 @@ export class WatchCache {
 
   /** Returns an entry. Throws 500 if the newest value of the object cannot be decrypted. */
   get(key: string): Entry | undefined {
-    if (this.#unreadable.size > 0) this.#throwIfUnreadable((lost) => lost === key);
+    const why = this.#unreadable.get(key);
+    if (why !== undefined) throw new UnreadableObjectError(this.encoding.keyPrefix + key, why);
     return this.#entries.get(key);
   }
 
@@ -142,7 +144,7 @@ export class WatchCache {
    */
   page(namespace: string | undefined, startKey: string, limit: number): { items: Entry[]; count: number } {
     const prefix = namespace === undefined ? '' : `${namespace}/`;
-    if (this.#unreadable.size > 0) this.#throwIfUnreadable((lost) => lost.startsWith(prefix));
+    this.#throwIfUnreadable(prefix);
     // The character after `/` is `0`.
     const end = namespace === undefined ? undefined : `${namespace}0`;
     return this.#entries.range(startKey > prefix ? startKey : prefix, end, limit);
@@ -150,7 +152,7 @@ export class WatchCache {
 
   /** Returns the entries with this value of the indexed field, in the order of their keys. */
   listByIndex(value: string): Entry[] {
-    this.#throwIfUnreadable(() => true);
+    this.#throwIfUnreadable('');
     const found = this.#byIndex.get(value);
     return found ? [...found.values()].sort(byKey) : [];
   }
@@ -235,8 +237,11 @@ export class WatchCache {
     // All versions and indexes share one string, instead of keeping equal ones.
     const key = previous?.key ?? changedKey;
     this.#lastChange = revision;
-    if (this.#unreadable.delete(key)) this.#lastRepair = revision;
+    const wasUnreadable = this.#unreadable.delete(key);
+    if (wasUnreadable) this.#lastRepair = revision;
     if (value === undefined) {
+      // Clients may still know the object, but an event needs its last state.
+      if (wasUnreadable) this.#forceRelist(key, revision);
       if (previous === undefined) return;
       this.#remove(key, previous);
       this.#publish({ revision, deleted: true, entry: previous.at(revision), previous });
@@ -258,15 +263,17 @@ export class WatchCache {
     previous?.release();
   }
 
-  /**
-   * Records that the newest value of an object cannot be decrypted. Ends all watches that could contain the
-   * object and deletes the recent events. The clients must then list again, and receive the error.
-   */
+  /** Records that the newest value of an object cannot be decrypted. Clients receive the error when they list again. */
   markUnreadable(key: string, revision: number, why: string): void {
     const previous = this.#entries.get(key);
     if (previous !== undefined) this.#remove(key, previous);
     this.#unreadable.set(key, why);
     this.#lastChange = Math.max(this.#lastChange, revision);
+    this.#forceRelist(key, revision);
+  }
+
+  /** Ends all watches that could contain an object, and deletes the recent events, so that they cannot resume. */
+  #forceRelist(key: string, revision: number): void {
     this.#ring = [];
     this.#ringBytes = 0;
     this.#ringFloor = Math.max(this.#ringFloor, revision);
@@ -325,9 +332,11 @@ export class WatchCache {
     for (const observer of this.#observers) observer.changed(key, undefined, previous);
   }
 
-  #throwIfUnreadable(concerns: (key: string) => boolean): void {
-    for (const [key, reason] of this.#unreadable)
-      if (concerns(key)) throw new UnreadableObjectError(this.encoding.keyPrefix + key, reason);
+  #throwIfUnreadable(prefix: string): void {
+    if (this.#unreadable.size === 0) return;
+    const concerned = this.#unreadable.entries().filter(([key]) => key.startsWith(prefix));
+    const error = unreadableListError(this.encoding.keyPrefix, concerned);
+    if (error !== undefined) throw error;
   }
 
   #publish(event: CacheEvent): void {

@@ -13,7 +13,7 @@ const get = async (path: string, client = cluster.client) =>
 
 test.each(['healthz', 'livez', 'readyz'])('/%s has upstream’s checks and those of earlier releases', async (probe) => {
   const lines = (await get(`/${probe}?verbose`)).split('\n');
-  const hooks = ['crd-informer-synced', 'bootstrap-controller', 'rbac/bootstrap-roles'].map(
+  const hooks = ['crd-informer-synced', 'bootstrap-controller', 'rbac/bootstrap-roles', 'storage-readiness'].map(
     (name) => `poststarthook/${name}`,
   );
   for (const name of ['ping', 'log', 'autoregister-completion', 'caches-synced', ...hooks]) {

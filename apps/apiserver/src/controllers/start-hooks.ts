@@ -7,6 +7,7 @@ const cacheHooks = [
   'priority-and-fairness-config-consumer',
   'priority-and-fairness-filter',
   'storage-object-count-tracker-hook',
+  'storage-readiness',
   'start-apiextensions-informers',
   'start-apiextensions-controllers',
   'crd-informer-synced',

@@ -1,17 +1,8 @@
 import { createHash } from 'node:crypto';
-import { promisify } from 'node:util';
-import { constants, crc32, deflateRaw, deflateRawSync, inflateRawSync } from 'node:zlib';
+import { constants, crc32, inflateRawSync } from 'node:zlib';
+import { compressedPart, gzipEnd, gzipHeader } from '../encoding/gzip.ts';
 
-const compress = promisify<Buffer, object, Buffer>(deflateRaw);
-/** Level 1 is the fastest, as in upstream. Z_FULL_FLUSH makes each part independent of the others. */
-const options = { level: 1, finishFlush: constants.Z_FULL_FLUSH };
-/** Maximum size of texts to compress on the main thread. For them, that is faster than a call of zlib's thread pool. */
-const smallBytes = 64 * 1024;
-
-/**
- * A compressed part of a document. Any parts can be joined to one gzip file without compressing them again. For this,
- * each part ends on a byte boundary, does not refer to earlier data and does not end the deflate stream.
- */
+/** A compressed part of a document. Any parts can be joined to one gzip file without compressing them again. */
 export interface CompressedText {
   readonly deflated: Buffer;
   /** The uncompressed size in bytes. */
@@ -25,7 +16,7 @@ export interface CompressedText {
 export async function compressText(text: Buffer | string): Promise<CompressedText> {
   const bytes = typeof text === 'string' ? Buffer.from(text) : text;
   const hash = createHash('sha512').update(bytes).digest('hex');
-  const compressed = bytes.length <= smallBytes ? deflateRawSync(bytes, options) : await compress(bytes, options);
+  const compressed = await compressedPart(bytes);
   // zlib returns a slice of a larger buffer. The copy allows the larger buffer to be freed.
   const deflated = Buffer.allocUnsafeSlow(compressed.length);
   compressed.copy(deflated);
@@ -36,10 +27,6 @@ export function decompressText({ deflated }: CompressedText): Buffer {
   return inflateRawSync(deflated, { finishFlush: constants.Z_SYNC_FLUSH });
 }
 
-const header = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 0xff]);
-/** An empty final block, which ends the deflate stream. */
-const last = Buffer.from([3, 0]);
-
 /** Joins compressed texts to a gzip file (RFC 1952). */
 export function joinAsGzip(texts: readonly CompressedText[]): Buffer[] {
   let crc = 0;
@@ -48,10 +35,7 @@ export function joinAsGzip(texts: readonly CompressedText[]): Buffer[] {
     crc = (multiply(text.power, crc) ^ text.crc) >>> 0;
     length += text.length;
   }
-  const trailer = Buffer.alloc(8);
-  trailer.writeUInt32LE(crc, 0);
-  trailer.writeUInt32LE(length % 2 ** 32, 4);
-  return [header, ...texts.map(({ deflated }) => deflated), last, trailer];
+  return [gzipHeader, ...texts.map(({ deflated }) => deflated), gzipEnd(crc, length)];
 }
 
 const polynomial = 0xedb88320;

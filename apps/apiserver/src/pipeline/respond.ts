@@ -5,15 +5,13 @@ import { createGzip } from 'node:zlib';
 import { joinBodyPieces, type BodyPiece } from '../cache/body-piece.ts';
 import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { encodeAnswer, type EncodableAnswer } from '../encoding/encode-answer.ts';
+import { acceptsGzip, gzipBytes, gzipLevel } from '../encoding/gzip.ts';
 import { countBodyBytes, writeBody } from '../request/body-size.ts';
 import { chunkBytes, waitForDrain, isResponseClosed } from '../request/connection.ts';
 import type { Answer, Response } from '../request/context.ts';
 
 /** Number of pieces of a body after which other requests may get a turn on the event loop. */
 const stepPieces = 16;
-/** Responses above this size are compressed, with a low level, as in upstream: a LAN is too fast for higher levels. */
-const gzipBytes = 128 * 1024;
-const gzipLevel = 1;
 
 export type ResponseHeaders = Record<string, string | number | string[]>;
 
@@ -139,12 +137,6 @@ async function* resume(
   if (first.done) return undefined;
   yield first.value;
   return yield* rest;
-}
-
-function acceptsGzip(request: IncomingMessage): boolean {
-  const accepted = request.headers['accept-encoding'];
-  if (typeof accepted !== 'string') return false;
-  return accepted.split(',').some((part) => part.split(';', 1)[0]!.trim() === 'gzip');
 }
 
 /**

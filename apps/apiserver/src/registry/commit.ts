@@ -1,5 +1,5 @@
 import type { KubeObject } from '@wherry/apimachinery';
-import type { TxnRequest, TxnResult } from '@wherry/store';
+import type { KeyValue, TxnRequest, TxnResult } from '@wherry/store';
 import {
   registerPendingWrite,
   encodeForStorage,
@@ -94,6 +94,15 @@ export async function commitDelete(
     success: [{ type: 'delete', key: storageKey(served, current.key) }, ...effects.operations],
   });
   return result.succeeded ? current.at(result.revision) : undefined;
+}
+
+/** Deletes a stored value that has no entry in the cache. Returns false if another write came first. */
+export async function commitDeleteValue(registry: Registry, { key, modRevision }: KeyValue): Promise<boolean> {
+  const result = await commit(registry, {
+    compares: [{ key, target: 'modRevision', op: '=', value: modRevision }],
+    success: [{ type: 'delete', key }],
+  });
+  return result.succeeded;
 }
 
 /**

@@ -21,8 +21,9 @@ export function watchOverWebSocket(
   head: Buffer,
   handle: (request: IncomingMessage, response: Response) => void,
 ): void {
-  // Messages are lines of JSON, so protobuf is not possible.
+  // Messages are lines of JSON, so protobuf and gzip are not possible.
   if (request.headers.accept?.includes('protobuf')) delete request.headers.accept;
+  delete request.headers['accept-encoding'];
   const response = new MessageResponse(request, socket, head);
   handle(request, response as unknown as Response);
 }

@@ -101,10 +101,10 @@ describe('an apply', () => {
     const error = await refusal(apply(`${maps}/yaml`, twice, 'a', '&fieldValidation=Strict'));
     expect([error.code, error.message]).toEqual([
       400,
-      'error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  line 7: key "k" already set in map',
+      'error strict decoding patch: error converting YAML to JSON: yaml: unmarshal errors:\n  line 7: key "k" already set in map',
     ]);
     expect((await refusal(apply(`${maps}/yaml`, 'a: [', 'a'))).message).toMatch(
-      /^error decoding YAML: error converting YAML/,
+      /^error encoding patch: error converting YAML/,
     );
   });
 

@@ -149,17 +149,17 @@ async function readConfiguration(context: RequestContext, schema: Schema): Promi
   await pauseIfBlocking();
   const body = context.body ?? Buffer.alloc(0);
   const { value, duplicates } = await parseYamlBody(body).catch((error: unknown) => {
-    throw error instanceof StatusError ? badRequest(`error decoding YAML: ${error.message}`) : error;
+    throw error instanceof StatusError ? badRequest(`error encoding patch: ${error.message}`) : error;
   });
   acceptBody(context, schema, value);
   if (value !== null && value !== undefined && !isMap(value))
     throw badRequest(
-      'error decoding YAML: error unmarshaling JSON: while decoding JSON: json: cannot unmarshal into Go value of type map[string]interface {}',
+      'error decoding patch: error unmarshaling JSON: while decoding JSON: json: cannot unmarshal into Go value of type map[string]interface {}',
     );
   const validation = fieldValidationOf(context);
   if (duplicates.length > 0 && validation !== 'Ignore') {
     const why = `error converting YAML to JSON: yaml: unmarshal errors:\n${duplicates.map((line) => `  ${line}`).join('\n')}`;
-    if (validation === 'Strict') throw badRequest(`error strict decoding YAML: ${why}`);
+    if (validation === 'Strict') throw badRequest(`error strict decoding patch: ${why}`);
     context.warnings.push(why.replaceAll('\n', ' '));
   }
   return value ?? {};

@@ -1,3 +1,4 @@
+import type { DeleteOptions } from '@wherry/api';
 import {
   fieldForbidden,
   fieldInvalid,
@@ -44,17 +45,14 @@ export function checkWriteOptions(kind: Kind, query: URLSearchParams, isApply = 
   check(kind, errors);
 }
 
-export interface CheckedDeleteOptions {
-  propagationPolicy?: string | undefined;
-  orphanDependents?: boolean | undefined;
-  dryRun?: readonly string[] | undefined;
-}
+/** The option that deletes an object whose stored value cannot be read. */
+export const unsafeDeletion = 'ignoreStoreReadErrorWithClusterBreakingPotential';
 
 /**
  * Checks the options of a deletion.
  * @throws {StatusError} 422 if one is invalid
  */
-export function checkDeleteOptions(options: CheckedDeleteOptions): void {
+export function checkDeleteOptions(options: DeleteOptions, isCollection = false): void {
   const { propagationPolicy: policy, orphanDependents } = options;
   const errors: FieldError[] = [];
   if (policy !== undefined && orphanDependents !== undefined)
@@ -63,7 +61,16 @@ export function checkDeleteOptions(options: CheckedDeleteOptions): void {
     );
   if (policy !== undefined && !policies.includes(policy))
     errors.push(fieldNotSupported('propagationPolicy', policy, [...policies, 'nil']));
+  if (options[unsafeDeletion]) errors.push(...unsafeDeletionErrors(options, isCollection));
   check('DeleteOptions', [...errors, ...dryRunErrors(options.dryRun ?? [])]);
+}
+
+function unsafeDeletionErrors(options: DeleteOptions, isCollection: boolean): FieldError[] {
+  const details = (['propagationPolicy', 'orphanDependents', 'gracePeriodSeconds', 'preconditions'] as const)
+    .filter((name) => options[name] !== undefined)
+    .map((name) => `cannot be set together with .${name}`);
+  if (isCollection) details.push('is not allowed with DELETECOLLECTION, try again after removing the option');
+  return details.map((detail) => fieldInvalid(unsafeDeletion, true, detail));
 }
 
 function dryRunErrors(values: readonly string[]): FieldError[] {

@@ -8,15 +8,15 @@ import { cacheKey, type Served } from '../registry/served.ts';
 import { encodedJsonAnswer, jsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
 import { booleanParameter, integerParameter } from '../request/query-values.ts';
 import { deleteObject, type DeletionResult } from '../writes/delete.ts';
-import { checkDeleteOptions } from './check-options.ts';
+import { checkDeleteOptions, unsafeDeletion } from './check-options.ts';
 import { isDryRun, writeOptionsOf } from './create.ts';
+import { deleteUnreadable } from './delete-unreadable.ts';
 import { listEntries } from './list.ts';
-
-const unsafeDeletion = 'ignoreStoreReadErrorWithClusterBreakingPotential';
 
 export async function deleteNamed(context: RequestContext, registry: ServerRegistry, served: Served): Promise<Answer> {
   const view = selectView(context, served);
   const options = await readDeleteOptions(context);
+  if (options[unsafeDeletion]) return deleteUnreadable(context, registry, served, options);
   warnAboutOrphans(context, served, options);
   const { name, namespace } = context.info;
   const by = writeOptionsOf(context);
@@ -81,9 +81,7 @@ export async function readDeleteOptions(context: RequestContext): Promise<Delete
   const { value } = await parseBody(context, DeleteOptions);
   const options = value === undefined || value === null ? fromQuery(context) : fromBody(value);
   if (isDryRun(context)) options.dryRun = context.query.getAll('dryRun');
-  checkDeleteOptions(options);
-  if (options.ignoreStoreReadErrorWithClusterBreakingPotential === true)
-    context.warnings.push(`${unsafeDeletion}: Wherry ignores this option and deletes the object in the usual way`);
+  checkDeleteOptions(options, context.info.verb === 'deletecollection');
   return options;
 }
 

@@ -5,11 +5,11 @@ import { UnreadableObjectError, type Entry } from '../cache/entry.ts';
 import { readEventHistory } from '../cache/event-history.ts';
 import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { CacheWatcher, type CacheEvent, type WatchEventSink } from '../cache/watcher.ts';
+import { acceptsGzip, gzipBytes } from '../encoding/gzip.ts';
 import type { ObjectView } from '../encoding/views/json-view.ts';
 import { selectReadView } from '../encoding/views/select-view.ts';
 import type { Registry } from '../registry/registry.ts';
 import type { Served } from '../registry/served.ts';
-import { writeBody } from '../request/body-size.ts';
 import { abortResponse, chunkBytes, waitForDrain, isResponseClosed } from '../request/connection.ts';
 import type { Answer, RequestContext, Response } from '../request/context.ts';
 import { errorToStatus } from '../request/error-status.ts';
@@ -21,6 +21,7 @@ import { oldestReadable, unreadablePastError } from './past.ts';
 import { requestedRevision, waitForRevision } from './resource-version.ts';
 import { selectEntries, parseSelection, type Selection } from './selection.ts';
 import { readOldState } from './list.ts';
+import { WatchBody } from './watch-body.ts';
 import { injectWatchFaults } from './watch-faults.ts';
 
 /** Maximum number of unsent bytes of a watch. A client that reads more slowly is disconnected and has to list again. */
@@ -102,25 +103,24 @@ class WatchRun {
   ): Promise<void> {
     const { revision, oldest } = start;
     const view = this.#view;
-    response.writeHead(200, {
-      ...headers,
-      'content-type': view.watchContentType,
-      'cache-control': 'no-cache, private',
-    });
-    response.flushHeaders();
-    await writeAll(response, initial, view);
-    if (this.#options.initialEvents && this.#options.bookmarks) {
-      writeBody(response, view.bookmark(revision, { 'k8s.io/initial-events-end': 'true' }));
-    }
+    const isWatchList = this.#options.initialEvents === true && this.#options.bookmarks;
+    const body = new WatchBody(
+      response,
+      { ...headers, 'content-type': view.watchContentType, 'cache-control': 'no-cache, private' },
+      isWatchList && acceptsGzip(response.req) && isWorthCompressing(initial),
+    );
+    await writeAll(body, initial, view);
+    if (isWatchList) body.write(view.bookmark(revision, { 'k8s.io/initial-events-end': 'true' }));
     let reached: number;
     try {
       this.#checkReadable(revision, oldest);
-      reached = await this.#catchUp(response, revision);
+      reached = await this.#catchUp(body, revision);
     } catch (error) {
-      response.end(this.#view.failure(this.#tooOld(error, revision)));
+      body.write(view.failure(this.#tooOld(error, revision)));
+      body.end();
       return;
     }
-    await this.#join(response, reached);
+    await this.#join(body, reached);
   }
 
   /**
@@ -138,7 +138,8 @@ class WatchRun {
    * Sends events that the cache's ring buffer no longer has, from the store's history. Returns the last revision that
    * was sent. The ring buffer has all events after it.
    */
-  async #catchUp(response: Response, from: number): Promise<number> {
+  async #catchUp(body: WatchBody, from: number): Promise<number> {
+    const { response } = body;
     const { cache } = this.#served;
     let reached = from;
     while (reached < cache.ringFloor && !isResponseClosed(response)) {
@@ -147,7 +148,7 @@ class WatchRun {
         this.#bucket,
         this.#matches,
         this.#view,
-        { write: (bytes) => writeBody(response, bytes), end() {} },
+        { write: (bytes) => body.write(bytes), end() {} },
         reached,
       );
       watcher.observer = this.#context.deliveryObserver;
@@ -164,7 +165,8 @@ class WatchRun {
   }
 
   /** Sends new events until the client disconnects, the timeout is reached, or the client is too slow. */
-  #join(response: Response, revision: number): Promise<void> {
+  #join(body: WatchBody, revision: number): Promise<void> {
+    const { response } = body;
     const { cache } = this.#served;
     const { hub } = this.#registry;
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -179,12 +181,12 @@ class WatchRun {
       for (const timer of timers) clearTimeout(timer);
       stopBookmarks?.();
       if (response.writableLength > maxBufferedBytes) abortResponse(response);
-      else if (!isResponseClosed(response)) response.end();
+      else body.end();
       resolve();
     };
     const write = (bytes: Buffer): boolean => {
       if (over || isResponseClosed(response)) return false;
-      writeBody(response, bytes);
+      body.write(bytes);
       return response.writableLength <= maxBufferedBytes;
     };
     const watcher = this.#watcher({ write, end }, revision);
@@ -264,8 +266,13 @@ class WatchRun {
   }
 }
 
+function isWorthCompressing(entries: readonly Entry[]): boolean {
+  return entries.reduce((sum, { byteLength }) => sum + byteLength, 0) > gzipBytes;
+}
+
 /** Sends the initial state, with many objects in each write. */
-async function writeAll(response: Response, entries: readonly Entry[], view: ObjectView): Promise<void> {
+async function writeAll(body: WatchBody, entries: readonly Entry[], view: ObjectView): Promise<void> {
+  const { response } = body;
   let pending: Buffer[] = [];
   let size = 0;
   let count = 0;
@@ -276,14 +283,14 @@ async function writeAll(response: Response, entries: readonly Entry[], view: Obj
     const late = ++count % stepEntries === 0 && isTimeSliceOver();
     if (size < chunkBytes && !late) continue;
     if (isResponseClosed(response)) return;
-    const more = writeBody(response, Buffer.concat(pending, size));
+    const more = await body.writeInitial(Buffer.concat(pending, size));
     pending = [];
     size = 0;
     if (!more) await waitForDrain(response);
     // The client may accept all data at once, so waiting for it is not enough to let the event loop run.
     if (isTimeSliceOver()) await nextTimeSlice();
   }
-  if (size > 0 && !isResponseClosed(response)) writeBody(response, Buffer.concat(pending, size));
+  if (size > 0) await body.writeInitial(Buffer.concat(pending, size));
 }
 
 function both({ key, matches }: Selection): (entry: Entry) => boolean {

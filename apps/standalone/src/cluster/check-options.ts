@@ -24,6 +24,7 @@ const nodeRules: Record<keyof NodeOptions, Rule> = {
 };
 
 const apiserverRules: Record<keyof ApiserverOptions, Rule> = {
+  admissionConfig: 'object',
   advertiseAddress: 'string',
   allowLoopbackNodes: 'boolean',
   auditor: 'object',

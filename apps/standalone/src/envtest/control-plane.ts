@@ -42,6 +42,7 @@ function serverOptions(options: ApiserverOptions, credentials: ClusterCredential
     // The second CA signs the certificates of CertificateSigningRequests, because envtest keeps the key of its own.
     clientCa: `${clientCa}\n${credentials.clientCa.cert}`,
     authentication: { ...authentication, ...(requestHeader && { requestHeader }) },
+    admissionConfig: options.admissionConfig && { ...options.admissionConfig, ignoresUnsupported: true },
     allowLoopbackNodes: true,
     waitForNewDefinitions: false,
     ...(proxyClient && { proxyClient }),

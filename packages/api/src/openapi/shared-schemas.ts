@@ -95,7 +95,10 @@ function deleteOptionsDefinition(version: OpenApiVersion): JsonObject {
         'int64',
         'Time in seconds that the object has to terminate gracefully. 0 deletes it immediately.',
       ),
-      ignoreStoreReadErrorWithClusterBreakingPotential: { type: 'boolean', description: 'Not supported.' },
+      ignoreStoreReadErrorWithClusterBreakingPotential: {
+        type: 'boolean',
+        description: 'Deletes an object whose stored value cannot be read, without admission and finalizers.',
+      },
       kind: text('Kind of this object.'),
       orphanDependents: { type: 'boolean', description: 'Deprecated: use propagationPolicy.' },
       preconditions:

@@ -296,6 +296,8 @@ function areListsEqual(a: readonly unknown[], b: readonly unknown[]): boolean {
   const identity = itemIdentityOf(a) ?? itemIdentityOf(b);
   if (identity === undefined) return a.every((item, i) => areValuesEqual(item, b[i]));
   const others = new Map(b.map((item) => [identity(item), item]));
+  // Otherwise a list that repeats an item could equal a set with more items.
+  if (new Set(a.map((item) => identity(item))).size !== others.size) return false;
   return a.every((item) => others.has(identity(item)) && areValuesEqual(item, others.get(identity(item))));
 }
 

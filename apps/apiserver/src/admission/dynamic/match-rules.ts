@@ -1,6 +1,5 @@
 import type { NamedRuleWithOperations } from '@wherry/api';
 import { notFound, matchesLabelSelector, type KubeObject, type LabelSelector } from '@wherry/apimachinery';
-import { apiserverUser } from '../../access/identify.ts';
 import { findCachedObject, type Registry } from '../../registry/registry.ts';
 import type { Served } from '../../registry/served.ts';
 import type { AdmissionRequest } from '../plugin.ts';
@@ -102,16 +101,4 @@ export function findRequestNamespace(request: AdmissionRequest, registry: Regist
   const found = findCachedObject(registry, '/v1/namespaces', namespace);
   if (found === undefined) throw notFound({ group: '', resource: 'namespaces' }, namespace);
   return found;
-}
-
-const configurations = /^(Mutating|Validating)(WebhookConfiguration|AdmissionPolicy(Binding)?)$/;
-
-/**
- * Returns true for requests that skip admission policies and webhooks. Users must be able to change the configuration
- * of a webhook that fails. Writes by the apiserver itself must not wait for webhooks, whose pods may need the apiserver
- * to start.
- */
-export function isExemptFromDynamicAdmission({ served: { resource }, user }: AdmissionRequest): boolean {
-  if (user === apiserverUser) return true;
-  return resource.group === 'admissionregistration.k8s.io' && configurations.test(resource.kind);
 }

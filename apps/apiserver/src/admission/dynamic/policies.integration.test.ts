@@ -12,15 +12,21 @@ import { customResource } from '@wherry/client';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { eventually } from '@wherry/harness/wait';
+import { AuditLog } from '../../testing/audit-log.ts';
 import { configMap, deployment, refusal } from '../../testing/objects.ts';
 import { RawClient } from '../../testing/raw-client.ts';
 
+let audit: AuditLog;
 let cluster: TestApiserver;
 beforeAll(async () => {
-  cluster = await startTestApiserver();
+  audit = await AuditLog.open({ rules: [{ level: 'Metadata', verbs: ['create'] }] });
+  cluster = await startTestApiserver({ auditor: audit.auditor });
   await cluster.client.resource(namespaces).create({ metadata: { name: 'prod', labels: { env: 'prod' } }, spec: {} });
 });
-afterAll(() => cluster.close());
+afterAll(async () => {
+  await cluster.close();
+  await audit[Symbol.asyncDispose]();
+});
 afterEach(async () => {
   for (const each of ['validatingadmissionpolicybindings', 'validatingadmissionpolicies'])
     await cluster.client.request({ method: 'DELETE', path: `/apis/admissionregistration.k8s.io/v1/${each}` });
@@ -227,4 +233,14 @@ test('the status of a policy has warnings about expressions that do not match th
       warning: `${head}12: undefined field 'size'\n | ${expressions[1]}\n | ...........^\n`,
     },
   ]);
+});
+
+test('the audit annotation has the first 50 failures of all bindings', async () => {
+  await policy('many', { validations: Array.from({ length: 30 }, () => ({ expression: 'false' })) });
+  for (const name of ['one', 'two']) await bind('many', { validationActions: ['Audit'] }, name);
+  await maps().create(configMap('many-failures'));
+  await eventually(async () => {
+    const annotations = (await audit.events()).at(-1)?.['annotations'] as Record<string, string>;
+    expect(JSON.parse(annotations['validation.policy.admission.k8s.io/validation_failure']!)).toHaveLength(50);
+  });
 });

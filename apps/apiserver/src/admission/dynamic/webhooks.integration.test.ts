@@ -9,6 +9,9 @@ import {
   nodes,
   pods,
   services,
+  selfSubjectReviews,
+  subjectAccessReviews,
+  tokenReviews,
   validatingWebhookConfigurations,
   type MutatingWebhook,
   type RuleWithOperations,
@@ -17,6 +20,7 @@ import type { JsonMap } from '@wherry/apimachinery';
 import { createCa, issue } from '@wherry/pki';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { warningsOf } from '../../testing/fields/check-table.ts';
 import { configMap, deployment, pod, refusal, service } from '../../testing/objects.ts';
 import { RawClient } from '../../testing/raw-client.ts';
 import { patching, WebhookServer, type AdmissionRequestBody } from '../../testing/webhook-server.ts';
@@ -453,4 +457,32 @@ test('a webhook behind an ExternalName Service is called at that name, and its c
   };
   expect(await through('outside')).toContain('denied the request: reached');
   expect(await through('renamed')).toContain(', not renamed.default.svc');
+});
+
+test('webhooks receive no reviews of tokens and access', async () => {
+  const seen = await watching({ rules: [{ ...everything, resources: ['*'] }] });
+  const spec = { token: 'a', user: 'ann', nonResourceAttributes: { verb: 'get', path: '/' } };
+  for (const { group, plural } of [tokenReviews, selfSubjectReviews, subjectAccessReviews])
+    await cluster.client.request({ method: 'POST', path: `/apis/${group}/v1/${plural}`, body: { spec } });
+  await maps().create(configMap('after-reviews'));
+  expect(seen.map(({ name }) => name)).toEqual(['after-reviews']);
+});
+
+test('a rule that names a review gives a warning', async () => {
+  const anyGroup = { ...everything, resources: ['tokenreviews', 'subjectaccessreviews'] };
+  const rules = [anyGroup, { ...anyGroup, apiGroups: [tokenReviews.group] }];
+  const webhooks = [
+    webhook(
+      'reviews',
+      server.on('/reviews', () => ({ allowed: true })),
+      { rules },
+    ),
+  ];
+  const path = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
+  const response = await cluster.client.raw({ method: 'POST', path, body: { metadata: { name: 'a' }, webhooks } });
+  expect(warningsOf(response)).toEqual([
+    expect.stringContaining(
+      'webhooks[0].rules[1]: tokenreviews.authentication.k8s.io is excluded from admission webhooks',
+    ),
+  ]);
 });

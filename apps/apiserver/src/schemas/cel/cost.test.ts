@@ -105,3 +105,23 @@ test('a rule that uses up its budget does not occupy the event loop', async () =
   // The budget is more than 300 ms of work.
   expect(turns).toBeGreaterThan(15);
 });
+
+test('the estimate for a name uses the limit of the schema, if that is below the limit of all names', () => {
+  const costOf = (field: string, maxLength?: number) => {
+    const metadata = { type: 'object', properties: { [field]: { type: 'string', maxLength } } };
+    const { type } = schemaType({ type: 'object', properties: { metadata } }, true)!;
+    return compileExpression(`self.metadata.${field}.contains('a')`, ruleEnvironment(type, {})).maxCost();
+  };
+  expect([costOf('name'), costOf('name', 1_000), costOf('name', 10)]).toEqual([105, 105, 7]);
+  expect([costOf('generateName'), costOf('generateName', 10)]).toEqual([104, 7]);
+});
+
+test.each([
+  ["self == ['b', 'a']", true],
+  ["self == ['a', 'a']", false],
+  ["['a', 'a'] == self", false],
+  ["self + ['c', 'a'] + ['c'] == ['c', 'b', 'a']", true],
+])('for a set of a and b, %s is %s', (rule, value) => {
+  const set: JSONSchemaProps = { ...names, 'x-kubernetes-list-type': 'set' };
+  expect(compile(rule, set).run({ self: toCelValue(['a', 'b'], set, false) }, 1_000)).toMatchObject({ value });
+});

@@ -88,7 +88,11 @@ function mapType({ additionalProperties, maxProperties }: JSONSchemaProps): Sche
   return { type: { ...mapTypeOf(stringType, value.type), maxElements }, minBytes: 2 };
 }
 
-const name: JSONSchemaProps = { type: 'string', maxLength: 253 };
+const maxNameLength = 253;
+
+function nameSchema(declared: JSONSchemaProps | undefined, maxLength: number): JSONSchemaProps {
+  return { type: 'string', maxLength: Math.min(limited(declared?.maxLength) ?? maxLength, maxLength) };
+}
 
 /**
  * Returns the properties of a whole object. It has apiVersion, kind and metadata even if the schema does not declare
@@ -96,11 +100,14 @@ const name: JSONSchemaProps = { type: 'string', maxLength: 253 };
  */
 export function withObjectProperties(properties: JSONSchemaProps['properties']): Record<string, JSONSchemaProps> {
   const known = properties?.['metadata']?.properties;
+  const name = nameSchema(known?.['name'], maxNameLength);
+  // A generated name has at least one more character.
+  const generateName = nameSchema(known?.['generateName'], maxNameLength - 1);
   return {
     ...properties,
     apiVersion: { type: 'string' },
     kind: { type: 'string' },
-    metadata: { type: 'object', properties: { ...known, name, generateName: name } },
+    metadata: { type: 'object', properties: { ...known, name, generateName } },
   };
 }
 

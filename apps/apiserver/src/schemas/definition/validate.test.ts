@@ -320,3 +320,13 @@ test('a protected group needs the annotation for its approval', () => {
   made.metadata.annotations = { 'api-approved.kubernetes.io': 'unapproved, a test' };
   expect(errorsOf(made)).toEqual([]);
 });
+
+test('a new set of objects gives a warning', () => {
+  const setOf = (type: string) =>
+    definition(field({ type: 'array', items: { type }, 'x-kubernetes-list-type': 'set' }));
+  expect(definitionWarnings(setOf('object'))).toEqual([
+    'x-kubernetes-list-type: set for items of type "object" is not supported by server-side apply or CEL validation rules',
+  ]);
+  expect(definitionWarnings(setOf('object'), setOf('object'))).toEqual([]);
+  expect(definitionWarnings(setOf('string'))).toEqual([]);
+});

@@ -171,12 +171,16 @@ test.each([
       expect([code, said]).toEqual([500, message]);
     };
     await refused(client.get('a', inDefault));
-    await refused(client.list(inDefault));
-    await refused(client.list());
-    await refused(client.list({ ...inDefault, labelSelector: 'app=none' }));
+    const refusedList = async (request: Promise<unknown>): Promise<void> => {
+      const { status } = await refusal(request);
+      expect(status).toMatchObject({ code: 500, reason: 'StoreReadError', message: expect.stringContaining(why) });
+    };
+    await refusedList(client.list(inDefault));
+    await refusedList(client.list());
+    await refusedList(client.list({ ...inDefault, labelSelector: 'app=none' }));
     await refused(client.update(secret('a', 'two')));
     await refused(client.delete('a', inDefault));
-    await refused(client.watch({ ...inDefault }).next());
+    await refusedList(client.watch({ ...inDefault }).next());
     expect((await client.list({ namespace: 'kube-system' })).items).toEqual([]);
     await client.create(secret('b', 'two'));
     expect((await client.get('b', inDefault)).metadata.name).toBe('b');

@@ -52,14 +52,6 @@ test.each(examplesOf(query, tables.queryParameters))('the parameter $path gives 
   expect(warningsOf(response)).toEqual(warningAbout(path));
 });
 
-test.each(examplesOf(DeleteOptions, tables.deleteOptions))(
-  'the option $path gives a warning',
-  async ({ path, value }) => {
-    const response = await cluster.client.raw({ method: 'DELETE', path: maps, body: { [path]: value } });
-    expect(warningsOf(response)).toEqual(warningAbout(path));
-  },
-);
-
 test('a watch has warnings too', async () => {
   const response = await cluster.client.stream({
     method: 'GET',

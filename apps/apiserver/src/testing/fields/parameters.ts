@@ -22,7 +22,9 @@ const deletion: Table = {
   gracePeriodSeconds: deletions(
     'a scheduled pod gets a grace period, which can be shortened, and is removed with a grace period of zero',
   ),
-  ignoreStoreReadErrorWithClusterBreakingPotential: warns(true),
+  ignoreStoreReadErrorWithClusterBreakingPotential: testsIn(`${verbs}/delete-unreadable.integration.test.ts`)(
+    'an unreadable object can be deleted, but not in a dry run',
+  ),
   orphanDependents: dryRun,
   propagationPolicy: {
     Background: garbage('background deletion removes dependents and their dependents'),

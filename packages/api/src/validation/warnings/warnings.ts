@@ -15,6 +15,7 @@ import type { RuntimeClass } from '../../types/node.ts';
 import type { StorageClass } from '../../types/storage.ts';
 import { isFinalizerWithoutPath } from '../metadata.ts';
 import { addressWarnings, cidrWarnings } from './addresses.ts';
+import { admissionWarnings } from './admission.ts';
 import { labelDeprecation, removedVolumeWarnings } from './deprecated.ts';
 import {
   volumeClaimWarnings,
@@ -50,6 +51,7 @@ export function warningsAbout(
 
 function* builtInWarnings(kind: string, object: KubeObject, old: KubeObject | undefined): Iterable<string> {
   yield* unsupportedWarnings(kind, object);
+  if (kind.startsWith('admissionregistration.k8s.io/')) yield* admissionWarnings(object);
   yield* finders[kind]?.(object as never, old as never) ?? [];
 }
 

@@ -109,6 +109,8 @@ describe('a gRPC call', () => {
 
   test.each([
     ['/etcdserverpb.KV/Nothing', 'unknown method Nothing for service etcdserverpb.KV'],
+    // After this answer, kube-apiserver 1.37 lists with Range.
+    ['/etcdserverpb.KV/RangeStream', 'unknown method RangeStream for service etcdserverpb.KV'],
     ['/__proto__/constructor', 'unknown method constructor for service __proto__'],
     ['/nowhere', 'unknown method  for service nowhere'],
   ])('to %s is not implemented', async (to, words) => {

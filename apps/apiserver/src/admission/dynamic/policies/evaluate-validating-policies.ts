@@ -25,6 +25,8 @@ interface AuditedFailure {
 }
 
 const validationFailure = 'validation.policy.admission.k8s.io/validation_failure';
+/** Maximum number of failures in the audit annotation, as in upstream. */
+const maxAuditedFailures = 50;
 const codes: Readonly<Record<string, number>> = { Forbidden: 403, Unauthorized: 401, RequestEntityTooLarge: 413 };
 
 /** Evaluates all policies, so that no warning or audit annotation is missing. Then throws the first denial. */
@@ -98,7 +100,8 @@ class PolicyEvaluation {
         'audit annotations of a policy',
       );
       const audit = this.#request.context?.audit;
-      if (audit !== undefined) this.#audited.push({ message: audit.recordable(message), ...value });
+      if (audit !== undefined && this.#audited.length < maxAuditedFailures)
+        this.#audited.push({ message: audit.recordable(message), ...value });
     }
   }
 }

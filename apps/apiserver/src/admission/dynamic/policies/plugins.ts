@@ -1,20 +1,13 @@
 import type { AdmissionPlugin } from '../../plugin.ts';
 import { CompiledConfigurationCache } from '../compiled-configuration-cache.ts';
-import { isExemptFromDynamicAdmission } from '../match-rules.ts';
 
-/**
- * The compiled MutatingAdmissionPolicies. The modules that compile them are loaded on demand, because the CEL engine
- * uses much memory.
- */
+// The modules for policies are loaded on demand, because the CEL engine uses much memory.
+let mutation: typeof import('./apply-mutating-policies.ts') | undefined;
+let validation: typeof import('./evaluate-validating-policies.ts') | undefined;
+
 const mutatingPolicies = new CompiledConfigurationCache(
   ['mutatingadmissionpolicybindings', 'mutatingadmissionpolicies'],
-  async (bindings, policies) => {
-    const [{ compileMutatingPolicies }, { applyMutatingPolicies }] = await Promise.all([
-      import('./compile.ts'),
-      import('./apply-mutating-policies.ts'),
-    ]);
-    return { policies: await compileMutatingPolicies(policies, bindings), applyMutatingPolicies };
-  },
+  async (bindings, policies) => (await import('./compile.ts')).compileMutatingPolicies(policies, bindings),
 );
 
 /** Applies MutatingAdmissionPolicies (KEP-3962). */
@@ -23,23 +16,17 @@ export const mutatingAdmissionPolicy: AdmissionPlugin = {
   connects: true,
   mutate(request, registry) {
     // Deletions have no object to change.
-    const found =
-      request.operation === 'DELETE' || isExemptFromDynamicAdmission(request)
-        ? undefined
-        : mutatingPolicies.of(registry);
-    return found?.then(({ policies, applyMutatingPolicies }) => applyMutatingPolicies(policies, request, registry));
+    const found = request.operation === 'DELETE' ? undefined : mutatingPolicies.of(request, registry);
+    return found?.then(async (policies) => {
+      mutation ??= await import('./apply-mutating-policies.ts');
+      return mutation.applyMutatingPolicies(policies, request, registry);
+    });
   },
 };
 
 const validatingPolicies = new CompiledConfigurationCache(
   ['validatingadmissionpolicybindings', 'validatingadmissionpolicies'],
-  async (bindings, policies) => {
-    const [{ compileValidatingPolicies }, { evaluateValidatingPolicies }] = await Promise.all([
-      import('./compile.ts'),
-      import('./evaluate-validating-policies.ts'),
-    ]);
-    return { policies: await compileValidatingPolicies(policies, bindings), evaluateValidatingPolicies };
-  },
+  async (bindings, policies) => (await import('./compile.ts')).compileValidatingPolicies(policies, bindings),
 );
 
 /** Evaluates ValidatingAdmissionPolicies (KEP-3488). */
@@ -47,9 +34,9 @@ export const validatingAdmissionPolicy: AdmissionPlugin = {
   name: 'ValidatingAdmissionPolicy',
   connects: true,
   validate(request, registry) {
-    const found = isExemptFromDynamicAdmission(request) ? undefined : validatingPolicies.of(registry);
-    return found?.then(({ policies, evaluateValidatingPolicies }) =>
-      evaluateValidatingPolicies(policies, request, registry),
-    );
+    return validatingPolicies.of(request, registry)?.then(async (policies) => {
+      validation ??= await import('./evaluate-validating-policies.ts');
+      return validation.evaluateValidatingPolicies(policies, request, registry);
+    });
   },
 };

@@ -3,7 +3,6 @@ import { measureWait } from '../../../request/waiting-time.ts';
 import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from '../../plugin.ts';
 import { replaceRequestObject } from '../replace-request-object.ts';
 import { CompiledConfigurationCache } from '../compiled-configuration-cache.ts';
-import { isExemptFromDynamicAdmission } from '../match-rules.ts';
 import { Reinvocation } from '../reinvocation.ts';
 import type { VersionedAttributes } from '../versioned-attributes.ts';
 import { matchWebhook, compileWebhooks, callAdmissionWebhook, type CompiledWebhook } from './call-webhook.ts';
@@ -22,7 +21,7 @@ export const mutatingAdmissionWebhook: AdmissionPlugin = {
   name: 'MutatingAdmissionWebhook',
   connects: true,
   mutate(request, registry) {
-    const hooks = isExemptFromDynamicAdmission(request) ? undefined : mutatingWebhooks.of(registry);
+    const hooks = mutatingWebhooks.of(request, registry);
     return hooks && callMutatingWebhooks(hooks, request, registry);
   },
 };
@@ -63,7 +62,7 @@ export const validatingAdmissionWebhook: AdmissionPlugin = {
   name: 'ValidatingAdmissionWebhook',
   connects: true,
   validate(request, registry) {
-    const hooks = isExemptFromDynamicAdmission(request) ? undefined : validatingWebhooks.of(registry);
+    const hooks = validatingWebhooks.of(request, registry);
     return hooks && callValidatingWebhooks(hooks, request, registry);
   },
 };

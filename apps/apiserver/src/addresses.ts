@@ -45,7 +45,7 @@ export function chooseAdvertiseAddress(flags: AddressFlags, interfaces = network
  */
 export function checkAdvertiseAddress(address: string, primary: IpRange): void {
   if (isLoopback(address)) return;
-  if (!isProxyableAddress(address))
+  if (parseIp(address) !== undefined && !isProxyableAddress(address))
     throw new Error(
       `"${address}" cannot be an endpoint of the Service default/kubernetes; ` +
         'set --advertise-address to an IP address that is not unspecified, link-local or multicast',

@@ -178,6 +178,7 @@ test('while the newest state of an object cannot be read, all lists that may con
   expect(() => cache.list()).toThrow(ofList);
   expect(() => cache.list('a')).toThrow(ofList);
   expect(() => cache.listByIndex('two')).toThrow(ofList);
+  expect(() => cache.listByIndex('two', 'b')).not.toThrow();
   expect(cache.get('a/y')?.key).toBe('a/y');
   expect(cache.list('b').map(({ key }) => key)).toEqual(['b/z']);
   expect(ended.sort()).toEqual(['', 'index:two', 'namespace:a']);

@@ -124,6 +124,11 @@ export class WatchCache {
     return this.#entries.get(key);
   }
 
+  /** Like get(), but returns undefined for an object that cannot be decrypted. */
+  getIfReadable(key: string): Entry | undefined {
+    return this.#entries.get(key);
+  }
+
   /** Returns the entry of an object if it has this revision, so that the caller needs no second copy of it. */
   entryAt(key: string, revision: number): Entry | undefined {
     const entry = this.#entries.get(key);
@@ -144,15 +149,18 @@ export class WatchCache {
    */
   page(namespace: string | undefined, startKey: string, limit: number): { items: Entry[]; count: number } {
     const prefix = namespace === undefined ? '' : `${namespace}/`;
-    this.#throwIfUnreadable(prefix);
+    this.#throwIfUnreadable(namespace);
     // The character after `/` is `0`.
     const end = namespace === undefined ? undefined : `${namespace}0`;
     return this.#entries.range(startKey > prefix ? startKey : prefix, end, limit);
   }
 
-  /** Returns the entries with this value of the indexed field, in the order of their keys. */
-  listByIndex(value: string): Entry[] {
-    this.#throwIfUnreadable('');
+  /**
+   * Returns the entries with this value of the indexed field, in the order of their keys.
+   * @param namespace the only namespace whose unreadable objects are an error. It does not filter the entries.
+   */
+  listByIndex(value: string, namespace?: string): Entry[] {
+    this.#throwIfUnreadable(namespace);
     const found = this.#byIndex.get(value);
     return found ? [...found.values()].sort(byKey) : [];
   }
@@ -332,9 +340,11 @@ export class WatchCache {
     for (const observer of this.#observers) observer.changed(key, undefined, previous);
   }
 
-  #throwIfUnreadable(prefix: string): void {
+  #throwIfUnreadable(namespace: string | undefined): void {
     if (this.#unreadable.size === 0) return;
-    const concerned = this.#unreadable.entries().filter(([key]) => key.startsWith(prefix));
+    const concerned = this.#unreadable
+      .entries()
+      .filter(([key]) => namespace === undefined || key.startsWith(`${namespace}/`));
     const error = unreadableListError(this.encoding.keyPrefix, concerned);
     if (error !== undefined) throw error;
   }

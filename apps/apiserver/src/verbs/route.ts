@@ -30,7 +30,7 @@ export function route(
   if (served === undefined) throw noSuchPath();
   if (context.body === undefined && context.method !== 'DELETE')
     return routeServed(context, registry, served, subresources);
-  const stored = info.name === '' ? undefined : served.cache.get(cacheKey(served, info.namespace, info.name));
+  const stored = info.name === '' ? undefined : served.cache.getIfReadable(cacheKey(served, info.namespace, info.name));
   return withFieldBudget(context, stored, () => routeServed(context, registry, served, subresources));
 }
 

@@ -130,7 +130,7 @@ function fromIndex({ cache, converter }: Served, selection: Selection): Entry[] 
     const entry = cache.get(key);
     return entry ? [entry] : [];
   }
-  if (indexed !== undefined) return cache.listByIndex(indexed);
+  if (indexed !== undefined) return cache.listByIndex(indexed, namespace);
   // Filtering a few entries is faster than the index, which covers all namespaces. A conversion webhook could change
   // the indexed labels.
   if (labelled === undefined || cache.page(namespace, '', 0).count < fewEntries || converter) return undefined;

@@ -29,6 +29,7 @@ const pages: { page: string; includes?: PageOptions['includes'] }[] = [
   { page: 'docs/networking.md' },
   { page: 'docs/encryption-at-rest.md' },
   { page: 'docs/audit-log.md' },
+  { page: 'docs/admission.md' },
   { page: 'docs/cis.md' },
   { page: 'docs/dashboard.md' },
   { page: 'docs/operations.md' },

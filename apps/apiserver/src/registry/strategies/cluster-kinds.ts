@@ -2,6 +2,7 @@ import type { APIService, CSIDriver, DynamicResourceClaim, ResourceClaimTemplate
 import { deepEqual, fieldForbidden } from '@wherry/apimachinery';
 import { formatMetaTime } from '../object-meta.ts';
 import { withInitialStatus, type Strategy } from '../strategy.ts';
+import { admissionStrategy } from './admission.ts';
 import { certificateSigningRequestStrategy } from './certificate-signing-request.ts';
 
 const plain: Strategy = { allowsUnconditionalUpdate: true };
@@ -9,7 +10,7 @@ const created: Strategy = { ...plain, createsOnUpdate: true };
 const counted: Strategy = { ...plain, countsGeneration: true };
 /** The subresource `status` of these kinds changes nothing else. */
 const statusAlone: Strategy = { hasStatus: true, keepsMetadataInStatusUpdates: true };
-const webhooks: Strategy = { countsGeneration: true, generationFields: ['webhooks'] };
+const webhooks: Strategy = { ...admissionStrategy, generationFields: ['webhooks'] };
 
 /** A CSIDriver has no metadata.generation until its spec changes, as in upstream. */
 const csiDriver: Strategy = {
@@ -90,11 +91,11 @@ export const clusterStrategies: readonly (readonly [string, Strategy])[] = [
   ['admissionregistration.k8s.io/mutatingwebhookconfigurations', webhooks],
   [
     'admissionregistration.k8s.io/validatingadmissionpolicies',
-    { countsGeneration: true, ...statusAlone, ...withInitialStatus({}) },
+    { ...admissionStrategy, ...statusAlone, ...withInitialStatus({}) },
   ],
-  ['admissionregistration.k8s.io/validatingadmissionpolicybindings', { countsGeneration: true }],
-  ['admissionregistration.k8s.io/mutatingadmissionpolicies', { countsGeneration: true }],
-  ['admissionregistration.k8s.io/mutatingadmissionpolicybindings', { countsGeneration: true }],
+  ['admissionregistration.k8s.io/validatingadmissionpolicybindings', admissionStrategy],
+  ['admissionregistration.k8s.io/mutatingadmissionpolicies', admissionStrategy],
+  ['admissionregistration.k8s.io/mutatingadmissionpolicybindings', admissionStrategy],
   ['flowcontrol.apiserver.k8s.io/flowschemas', { countsGeneration: true, ...statusAlone }],
   ['flowcontrol.apiserver.k8s.io/prioritylevelconfigurations', { countsGeneration: true, ...statusAlone }],
   ['apiregistration.k8s.io/apiservices', apiService],

@@ -182,3 +182,17 @@ spec:
   # The certificate is self-signed. With a caBundle here, the API would reject upstream's manifest, which has this field.
   insecureSkipTLSVerify: true
   service: { name: metrics-server, namespace: kube-system }
+---
+# Wherry leaves this object out while a pod may run a server that has only v1beta1.
+apiVersion: apiregistration.k8s.io/v1
+kind: APIService
+metadata:
+  name: v1.metrics.k8s.io
+  labels: { k8s-app: metrics-server }
+spec:
+  group: metrics.k8s.io
+  version: v1
+  groupPriorityMinimum: 100
+  versionPriority: 100
+  insecureSkipTLSVerify: true
+  service: { name: metrics-server, namespace: kube-system }

@@ -17,6 +17,7 @@ import { runMetricsServer } from './shell/run-metrics-server.ts';
 import { kubeletMetrics, nodeWithKubelet, startFakeKubelet, type FakeKubelet } from './testing/fake-kubelet.ts';
 
 const group = 'metrics.k8s.io';
+const versions = ['v1', 'v1beta1'];
 const base = `/apis/${group}/v1beta1`;
 
 /** A metrics-server in this process. */
@@ -100,17 +101,18 @@ beforeAll(async () => {
   server = await startMetricsServer(cluster.config);
   const spec = { type: 'ExternalName', externalName: '127.0.0.1' };
   await client.resource(services).create({ metadata: { name: 'metrics-server', namespace: 'kube-system' }, spec });
-  await client.resource(apiServices).create({
-    metadata: { name: `v1beta1.${group}` },
-    spec: {
-      group,
-      version: 'v1beta1',
-      groupPriorityMinimum: 100,
-      versionPriority: 100,
-      insecureSkipTLSVerify: true,
-      service: { name: 'metrics-server', namespace: 'kube-system', port: server.port },
-    },
-  });
+  for (const version of versions)
+    await client.resource(apiServices).create({
+      metadata: { name: `${version}.${group}` },
+      spec: {
+        group,
+        version,
+        groupPriorityMinimum: 100,
+        versionPriority: 100,
+        insecureSkipTLSVerify: true,
+        service: { name: 'metrics-server', namespace: 'kube-system', port: server.port },
+      },
+    });
 });
 afterAll(async () => {
   await server?.stop();
@@ -163,18 +165,18 @@ test('the values of a node disappear with it', async () => {
   expect(await namesOf('/pods')).toEqual([]);
 });
 
-test('discovery and OpenAPI of the apiserver include the metrics', async () => {
-  const path = `${base.slice(1)}`;
+test.for(versions)('discovery and OpenAPI of the apiserver include the metrics in %s', async (version) => {
+  const path = `apis/${group}/${version}`;
   const url = await eventually(async () => {
     const { paths } = await get<{ paths: Record<string, { serverRelativeURL: string }> }>('/openapi/v3');
     expect(paths).toHaveProperty([path]);
     return paths[path]!.serverRelativeURL;
   });
   const { components } = await get<{ components: { schemas: object } }>(url);
-  expect(Object.keys(components.schemas)).toContain('io.k8s.metrics.pkg.apis.metrics.v1beta1.PodMetrics');
+  expect(Object.keys(components.schemas)).toContain(`io.k8s.metrics.pkg.apis.metrics.${version}.PodMetrics`);
   const { definitions } = await get<{ definitions: object }>('/openapi/v2');
-  expect(Object.keys(definitions)).toContain('io.k8s.metrics.pkg.apis.metrics.v1beta1.PodMetrics');
-  const service = await cluster.client.resource(apiServices).get(`v1beta1.${group}`);
+  expect(Object.keys(definitions)).toContain(`io.k8s.metrics.pkg.apis.metrics.${version}.PodMetrics`);
+  const service = await cluster.client.resource(apiServices).get(`${version}.${group}`);
   expect(getCondition(service.status?.conditions, 'Available')?.status).toBe('True');
 });
 

@@ -9,7 +9,7 @@ import { FailureReports } from './binding/failure-reports.ts';
 import { staysUnconfirmed, type UnconfirmedBinding } from './binding/unconfirmed-binding.ts';
 import { ExternalCheckResults } from './external-check-results.ts';
 import { ClusterState } from './state/cluster-state.ts';
-import { fitErrorMessage } from './framework/diagnosis.ts';
+import { fitErrorMessage, preemptionMessage } from './framework/diagnosis.ts';
 import type { PodInfo } from './state/pod-info.ts';
 import type { Profile, Profiles } from './framework/profile.ts';
 import { schedulePod, type NodeFound, type NoNodeFound } from './framework/schedule-pod.ts';
@@ -245,7 +245,7 @@ export class Scheduler {
     const { info } = pod;
     const preemption = postFilter !== undefined && 'best' in postFilter ? postFilter.best : undefined;
     const failure = postFilter !== undefined && 'message' in postFilter ? postFilter : undefined;
-    const message = fitErrorMessage(diagnosis, failure?.message);
+    const message = fitErrorMessage(diagnosis, preemption ? preemptionMessage(preemption) : failure?.message);
     const nowMs = this.#clock.monotonicMs();
     metrics.decided((nowMs - startMs) / 1000);
     metrics.attempted('unschedulable', (nowMs - startMs) / 1000, profile.schedulerName);
@@ -258,7 +258,7 @@ export class Scheduler {
     const nominatedNodeName = preemption?.node ?? (failure?.nominated === false ? null : undefined);
     const report = (): Promise<void> => this.#report(attempt, { reason: 'Unschedulable', message, nominatedNodeName });
     // A nomination must not wait or be replaced, because the next leader reads it from the status.
-    if (hasNomination) this.#write(this.#reports.supersede(info.key).then(report));
+    if (hasNomination) this.#write(this.#reports.writeNow(info.key, report));
     else this.#reports.set(info.key, report);
     if (preemption !== undefined) this.#write(this.#makeRoom(info, preemption.node, preemption.victims));
   }
@@ -362,7 +362,7 @@ export class Scheduler {
     // A pod that may be bound must not get the condition that it is not scheduled.
     const mayBeBound = this.#unconfirmed.has(info.key) || this.queue.get(info.key) !== pod;
     if (mayBeBound) recorder.event(info.pod, 'Warning', 'FailedScheduling', message);
-    else this.#write(this.#reports.supersede(info.key).then(report));
+    else this.#write(this.#reports.writeNow(info.key, report));
   }
 
   /** Writes the Event and the condition of a failed attempt. The returned promise never rejects. */

@@ -23,7 +23,7 @@ test('a cluster without sockets runs a pod, and serves its log and its metrics',
   await cluster.clock.advance('1m');
   const get = (path: string) => cluster.client.request({ method: 'GET', path });
   expect(await get('/api/v1/namespaces/default/pods/web/log')).toContain('hello');
-  expect(await get('/apis/metrics.k8s.io/v1beta1/namespaces/default/pods/web')).toMatchObject({ metadata });
+  expect(await get('/apis/metrics.k8s.io/v1/namespaces/default/pods/web')).toMatchObject({ metadata });
 });
 
 test('requests without sockets are authenticated, authorized and validated', async () => {

@@ -31,6 +31,22 @@ test('a Service without an address gets the reason that another load balancer ha
   expect(findings.map(({ cause }) => cause)).toContain('Service web has no external address: no available IPs.');
 });
 
+test('a workload that its autoscaler has scaled to zero is only a note, whose repair changes the autoscaler', async () => {
+  const labels = { app: 'web' };
+  const template = { metadata: { labels }, spec: { containers: [] } };
+  const deployments = [object('web', { spec: { replicas: 0, selector: { matchLabels: labels }, template } })];
+  const services = [object('web', { spec: { selector: labels } })];
+  const findingsWith = async (status: string) => {
+    const spec = { scaleTargetRef: { kind: 'Deployment', name: 'web' }, minReplicas: 0, maxReplicas: 3 };
+    const autoscaler = object('web', { spec, status: { conditions: [{ type: 'ScaledToZero', status }] } });
+    return diagnose(await read({ deployments, services, horizontalpodautoscalers: [autoscaler] }));
+  };
+  const findings = await findingsWith('True');
+  expect([...new Set(findings.map(({ level }) => level))]).toEqual(['note']);
+  for (const { repair } of findings) expect(repair).toContain('/spec/minReplicas');
+  expect((await findingsWith('False'))[0]?.repair).toContain('--replicas=1');
+});
+
 test('the values of a Secret are in neither the snapshot nor the findings', async () => {
   const message = "couldn't find key pasword in Secret shop/login";
   const secret = {

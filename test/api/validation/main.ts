@@ -26,6 +26,7 @@ const featureGates = [
   'EnvFiles',
   'HostnameOverride',
   'HPAConfigurableTolerance',
+  'HPAScaleToZero',
   'ImageVolume',
   'MaxUnavailableStatefulSet',
   'MutableCSINodeAllocatableCount',

@@ -93,6 +93,11 @@ const exceptions: readonly Exception[] = [
     why: 'the API is not available while its add-on is replaced',
   },
   {
+    objects: isOne('PersistentVolumeClaim'),
+    changes: /^status\.conditions: undefined -> /,
+    why: 'bound claims get the condition Unused',
+  },
+  {
     objects: isOne('PersistentVolume'),
     changes: /^metadata\.annotations\.local-path\.wherry\.io\/used: undefined -> /,
     why: 'volumes are marked as used, so that no kubelet replaces a missing directory',

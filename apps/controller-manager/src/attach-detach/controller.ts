@@ -15,6 +15,7 @@ import {
 import { keyOf } from '@wherry/client';
 import { changeInput, objectInput, type Cache, type Controller } from '../runner/controller.ts';
 import { attachedVolumeAnnotation, csiVolumesOf } from '../runner/indexes.ts';
+import { AttachmentMetrics } from './metrics.ts';
 import { attachedVolumesOf, isManaged } from './node-volumes.ts';
 import { reconcileAttachments, type DetachOptions } from './reconcile.ts';
 import { needsVolumes, readAttachView, type AttachMemory, type AttachView } from './view.ts';
@@ -24,6 +25,7 @@ import { needsVolumes, readAttachView, type AttachMemory, type AttachView } from
  * volume in its storage system, so one worker decides about all nodes and all PersistentVolumes of that volume.
  */
 export function attachDetachController(options: DetachOptions): Controller<AttachView, AttachMemory> {
+  let metrics: AttachmentMetrics | undefined;
   return {
     name: 'persistentvolume-attach-detach-controller',
     component: 'attachdetach-controller',
@@ -40,12 +42,20 @@ export function attachDetachController(options: DetachOptions): Controller<Attac
         cache.byIndex(persistentVolumes, 'driver', metadata.name).flatMap(csiVolumesOf),
       ),
       changeInput(nodes, affectedByNode),
+      changeInput(volumeAttachments, (old, attachment) => {
+        metrics?.attachmentChanged(old, attachment);
+        return [];
+      }),
     ],
     outputs: { 'volumeattachments.storage.k8s.io': ['create', 'delete'], nodes: ['status'] },
     // A creation that has failed may still have taken place.
     memoryAfterFailure: (planned) => planned,
     view: readAttachView,
     reconcile: (view, now) => reconcileAttachments(view, options, now),
+    registerMetrics(registry, cache) {
+      metrics = new AttachmentMetrics(registry, cache);
+      return metrics;
+    },
   };
 }
 

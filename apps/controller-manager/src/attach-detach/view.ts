@@ -1,23 +1,19 @@
 import { createHash } from 'node:crypto';
 import {
   csiDrivers,
-  ephemeralClaimOwnerError,
-  isPodTerminal,
   nodes,
   parseUniqueVolumeName,
   persistentVolumeClaims,
   persistentVolumes,
-  pods,
   volumeAttachments,
-  volumeClaimNameOf,
   type CsiVolumeId,
   type Node,
   type PersistentVolume,
-  type PersistentVolumeClaim,
   type Pod,
   type VolumeAttachment,
 } from '@wherry/api';
 import { keyOf } from '@wherry/client';
+import { mayRunContainers, podsUsingClaim } from '../persistent-volume/claim-users.ts';
 import type { Cache, ViewSources } from '../runner/controller.ts';
 
 /** The objects that belong to one volume of a storage system. */
@@ -52,12 +48,7 @@ export function attachmentName({ driver, volumeHandle }: CsiVolumeId, nodeName: 
 
 /** Whether a pod is on a node and may still run containers. */
 export function needsVolumes(pod: Pod | undefined): boolean {
-  if (!pod?.spec.nodeName || isPodTerminal(pod)) return false;
-  if (pod.metadata.deletionTimestamp === undefined) return true;
-  const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
-  return [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses].some(
-    ({ state }) => state?.terminated === undefined && state?.waiting === undefined,
-  );
+  return pod !== undefined && Boolean(pod.spec.nodeName) && mayRunContainers(pod);
 }
 
 /** Reads the objects of the volume whose unique name is `key`. */
@@ -74,8 +65,7 @@ export async function readAttachView(
   const confirmed = await Promise.all(uncached.map((name) => live.get(volumeAttachments, undefined, name)));
 
   const volumes = cache.byIndex(persistentVolumes, 'csiVolume', key);
-  const isAttachable = cache.get(csiDrivers, id.driver)?.spec.attachRequired !== false;
-  const users = isAttachable ? volumes.flatMap((volume) => usersOf(volume, cache)) : [];
+  const users = volumes.flatMap((volume) => usersOf(volume, cache));
   const nodeNames = new Set([
     ...users.map(({ pod }) => pod.spec.nodeName ?? ''),
     ...cache.byIndex(nodes, 'attachedVolume', key).map(keyOf),
@@ -94,21 +84,14 @@ export async function readAttachView(
   return { id, volumes, users, attachments, nodes: nodesByName, memory };
 }
 
-function usersOf(volume: PersistentVolume, cache: Cache): VolumeUser[] {
+/** Returns the pods for which a volume must be attached. */
+export function usersOf(volume: PersistentVolume, cache: Cache): VolumeUser[] {
+  const { csi } = volume.spec;
+  if (csi === undefined || cache.get(csiDrivers, csi.driver)?.spec.attachRequired === false) return [];
   const { namespace = '', name = '', uid } = volume.spec.claimRef ?? {};
   const claim = cache.get(persistentVolumeClaims, `${namespace}/${name}`);
   if (claim === undefined || claim.metadata.uid !== uid || claim.spec.volumeName !== volume.metadata.name) return [];
-  return cache
-    .byIndex(pods, 'claim', keyOf(claim))
-    .filter((pod) => needsVolumes(pod) && mayUse(pod, claim))
+  return podsUsingClaim(claim, cache)
+    .filter(needsVolumes)
     .map((pod) => ({ pod, volume }));
-}
-
-/** A claim that only has the name of an ephemeral volume does not belong to the pod. */
-function mayUse(pod: Pod, claim: PersistentVolumeClaim): boolean {
-  return (pod.spec.volumes ?? []).some(
-    (volume) =>
-      volumeClaimNameOf(pod, volume) === claim.metadata.name &&
-      (volume.ephemeral === undefined || ephemeralClaimOwnerError(pod, claim) === undefined),
-  );
 }

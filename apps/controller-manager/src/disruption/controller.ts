@@ -11,11 +11,11 @@ import { hasStaleTarget, reconcileStaleTarget } from './stale-target.ts';
 /** Prefix of queue keys for pods. Queue keys without it are for PodDisruptionBudgets. */
 const podPrefix = 'pod:';
 
-export function disruptionController(): Controller<DisruptionView | { readonly pod: Pod }> {
+export function disruptionController(workers: number): Controller<DisruptionView | { readonly pod: Pod }> {
   return {
     name: 'disruption-controller',
     component: 'controllermanager',
-    workers: 1,
+    workers,
     inputs: [
       objectInput(podDisruptionBudgets, (budget) => [keyOf(budget)]),
       changeInput(pods, (old, pod, cache) => {

@@ -10,6 +10,7 @@ import {
 import { keyOf } from '@wherry/client';
 import { changeInput, type Controller } from '../runner/controller.ts';
 import type { CreateStep, Plan, PlannedEvent } from '../runner/plan.ts';
+import { registerEphemeralVolumeMetrics } from './metrics.ts';
 
 interface EphemeralVolumeView {
   readonly pod: Pod;
@@ -43,6 +44,7 @@ export function ephemeralVolumeController(workers: number): Controller<Ephemeral
       return { pod, claims: new Map(claims.filter((entry): entry is [string, PersistentVolumeClaim] => !!entry[1])) };
     },
     reconcile: reconcileEphemeralVolumes,
+    registerMetrics: registerEphemeralVolumeMetrics,
   };
 }
 

@@ -1,5 +1,6 @@
 import { deepEqual } from '@wherry/apimachinery';
 import { horizontalPodAutoscalers, pods, type HorizontalPodAutoscaler, type Scale } from '@wherry/api';
+import { hasScaledToZero } from '@wherry/api/pod-logic';
 import { keyOf, splitKey } from '@wherry/client';
 import { changeInput, type Controller, type LiveReader, type ViewSources } from '../runner/controller.ts';
 import { resourceName } from '../runner/resource-name.ts';
@@ -24,10 +25,13 @@ export function horizontalPodAutoscalerController(
     component: 'horizontal-pod-autoscaler',
     workers,
     inputs: [
-      // The controller's own status updates must not start another reconcile before the period ends.
+      // The controller's own status updates must not start another reconcile before the period ends. The exception is
+      // the condition for which a scale to zero waits.
       changeInput(horizontalPodAutoscalers, (old, autoscaler) => {
         const either = autoscaler ?? old;
-        return either === undefined || deepEqual(old?.spec, autoscaler?.spec) ? [] : [keyOf(either)];
+        const mayScaleToZero = hasScaledToZero(autoscaler) && !hasScaledToZero(old);
+        const isDue = mayScaleToZero || !deepEqual(old?.spec, autoscaler?.spec);
+        return either !== undefined && isDue ? [keyOf(either)] : [];
       }),
       // Pods are needed in the cache, but their changes start no reconcile.
       changeInput(pods, () => []),

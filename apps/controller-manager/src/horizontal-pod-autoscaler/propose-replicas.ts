@@ -122,9 +122,8 @@ function byObject(source: ObjectMetricSource, measured: MetricResult, situation:
   const { describedObject, metric, target } = source;
   const { kind, name } = describedObject;
   if ('error' in measured) {
-    // Upstream's message has these parts in the wrong order.
-    const where = `${kind} on ${situation.namespace} ${name}/${measured.error}`;
-    throw new MetricError(`unable to get metric ${metric.name}: ${where}`);
+    const where = `${kind} ${situation.namespace}/${name}`;
+    throw new MetricError(`unable to get metric ${metric.name} on ${where}: ${measured.error}`);
   }
   const isAverage = target.type === 'AverageValue';
   const { replicas, current } = replicasByValue(

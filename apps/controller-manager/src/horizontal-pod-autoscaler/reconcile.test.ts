@@ -1,6 +1,13 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { ObjectMeta } from '@wherry/apimachinery';
-import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec, MetricSpec, Pod, PodSpec } from '@wherry/api';
+import type {
+  HorizontalPodAutoscaler,
+  HorizontalPodAutoscalerSpec,
+  MetricSpec,
+  Pod,
+  PodSpec,
+  Scale,
+} from '@wherry/api';
 import { formatTime } from '@wherry/client';
 import { golden } from '../testing/print-plan.ts';
 import type { Plan } from '../runner/plan.ts';
@@ -62,6 +69,7 @@ const ingress = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', name: 'we
 
 interface Given {
   readonly spec?: Partial<HorizontalPodAutoscalerSpec>;
+  readonly status?: HorizontalPodAutoscaler['status'];
   readonly replicas?: number;
   readonly pods?: readonly Pod[];
   readonly metrics?: readonly MetricResult[];
@@ -79,6 +87,7 @@ function planOf({ spec, replicas = 2, metrics = [], history, more, ...given }: G
       metrics: [utilization(50)],
       ...spec,
     },
+    status: given.status,
   };
   const scale = {
     metadata: { name: 'web', namespace: 'ns' },
@@ -348,4 +357,47 @@ test('a failed scale counts for the policies only if the target shows it', () =>
   const history = controller.memoryAfterFailure?.(planOf(given).remember, undefined, failure) ?? {};
   expect(planOf({ ...given, history, replicas: 3 }).scale).toBeUndefined();
   expect(planOf({ ...given, history, replicas: 2 }).scale).toMatchObject([{ object: { spec: { replicas: 3 } } }]);
+});
+
+describe.for([
+  { type: 'Value', value: '1' },
+  { type: 'AverageValue', averageValue: '1' },
+])('with minReplicas 0 and a target of type $type', (target) => {
+  const spec = { minReplicas: 0, metrics: [{ type: 'External', external: { metric: queue, target } }] };
+  const status = { desiredReplicas: 0, conditions: [{ type: 'ScaledToZero', status: 'True' }] };
+
+  /** Returns the written replicas and the status of the condition ScaledToZero. */
+  function outcomeOf(queueLength: number, given: Given) {
+    const plan = planOf({ spec, metrics: [{ amount: queueLength * 1000 }], ...old, ...given });
+    const scale = plan.scale?.[0]?.object as Scale | undefined;
+    const written = plan.status?.[0]?.object as HorizontalPodAutoscaler;
+    const condition = written.status?.conditions?.find(({ type }) => type === 'ScaledToZero');
+    return { replicas: scale?.spec.replicas, condition: condition?.status };
+  }
+
+  test('the target is scaled to zero only after the condition is stored', () => {
+    expect(outcomeOf(0, { replicas: 1 })).toEqual({ condition: 'True' });
+    expect(outcomeOf(0, { replicas: 1, status })).toEqual({ replicas: 0, condition: 'True' });
+    expect(outcomeOf(0, { replicas: 0, status })).toEqual({ condition: 'True' });
+  });
+
+  test('work starts the target again, unless a user has scaled it to zero', () => {
+    expect(outcomeOf(3, { replicas: 0, status })).toEqual({ replicas: 3, condition: 'False' });
+    expect(outcomeOf(3, { replicas: 0 })).toEqual({});
+  });
+
+  test('the condition ends when the target keeps its pods', () => {
+    expect(outcomeOf(1, { replicas: 1, status })).toEqual({ condition: 'False' });
+  });
+
+  test('the condition stays after a failed metric and after a failed scale', () => {
+    const failure = { verb: 'scale', resource: '', namespace: 'ns', name: 'web', reason: '', message: '' } as const;
+    expect(outcomeOf(3, { replicas: 0, status, metrics: [failed] })).toEqual({ condition: 'True' });
+    expect(outcomeOf(3, { replicas: 0, status, more: { failure } })).toEqual({ condition: 'True' });
+  });
+
+  test('a raised minimum starts the target without any metric', () => {
+    const given = { replicas: 0, status, spec: { minReplicas: 2 }, metrics: [failed] };
+    expect(outcomeOf(0, given)).toEqual({ replicas: 2, condition: 'False' });
+  });
 });

@@ -1,5 +1,6 @@
 import { parseQuantity } from '@wherry/apimachinery';
 import type { HorizontalPodAutoscaler, HPAScalingRules, MetricStatus, Scale } from '@wherry/api';
+import { hasScaledToZero } from '@wherry/api/pod-logic';
 import { formatTime } from '@wherry/client';
 import type { Plan, UpdateStep } from '../runner/plan.ts';
 import { initialScalingHistory, addReplicaChange, confirmLastChange, type ScalingHistory } from './history.ts';
@@ -43,6 +44,7 @@ export function reconcileAutoscaler(
   const status = { currentReplicas: current, desiredReplicas, lastScaleTime, currentMetrics };
   if (replicas === undefined) return { ...report.plan(status), remember: history, requeueAfterMs };
   if (replicas === current) {
+    if (hasScaledToZero(autoscaler)) report.scaledToZero(current === 0);
     return { ...report.plan({ ...status, desiredReplicas: current }), remember: history, requeueAfterMs };
   }
   if (failure !== undefined) {
@@ -50,6 +52,10 @@ export function reconcileAutoscaler(
     report.condition('AbleToScale', false, { reason: 'FailedUpdateScale', message });
     return { ...report.plan(status), remember: history, requeueAfterMs };
   }
+  report.scaledToZero(replicas === 0);
+  // The condition is stored first. Otherwise a crash between the two writes would leave the target at zero for ever.
+  if (replicas === 0 && !hasScaledToZero(autoscaler))
+    return { ...report.plan(status), remember: history, requeueAfterMs };
   const message = `the HPA controller was able to update the target scale to ${replicas}`;
   report.condition('AbleToScale', true, { reason: 'SucceededRescale', message });
   return {
@@ -92,7 +98,7 @@ function decide(
   const history = known ? confirmLastChange(known, current) : initialScalingHistory(current, now);
   const fixed = replicasWithoutMetrics(autoscaler, current);
   if (fixed !== undefined) {
-    if (current === 0) {
+    if (fixed.replicas === 0) {
       const message = 'scaling is disabled since the replica count of the target is zero';
       report.condition('ScalingActive', false, { reason: 'ScalingDisabled', message });
     }

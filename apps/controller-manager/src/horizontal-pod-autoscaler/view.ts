@@ -1,4 +1,5 @@
 import type { HorizontalPodAutoscaler, Pod, Scale } from '@wherry/api';
+import { hasScaledToZero } from '@wherry/api/pod-logic';
 import type { StepFailure } from '../runner/plan.ts';
 import type { ScalingHistory } from './history.ts';
 import type { MetricResult } from './metric-result.ts';
@@ -35,11 +36,12 @@ export interface PodUsage {
  * metrics decide.
  */
 export function replicasWithoutMetrics(
-  { spec: { minReplicas = 1, maxReplicas } }: HorizontalPodAutoscaler,
+  autoscaler: HorizontalPodAutoscaler,
   current: number,
 ): { readonly replicas: number; readonly why: string } | undefined {
-  // With 0 replicas, a user has disabled the autoscaling.
-  if (current === 0 && minReplicas > 0) return { replicas: 0, why: '' };
+  const { minReplicas = 1, maxReplicas } = autoscaler.spec;
+  // A user has disabled the autoscaling by setting 0 replicas.
+  if (current === 0 && !hasScaledToZero(autoscaler)) return { replicas: 0, why: '' };
   if (current > maxReplicas) return { replicas: maxReplicas, why: 'Current number of replicas above Spec.MaxReplicas' };
   if (current < minReplicas) return { replicas: minReplicas, why: 'Current number of replicas below Spec.MinReplicas' };
   return undefined;

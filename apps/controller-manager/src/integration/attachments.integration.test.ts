@@ -118,6 +118,33 @@ test('a volume moves to another node only after its kubelet and its attacher hav
   expect(await attachedNodes()).toEqual(['n2']);
 });
 
+test('the metrics count wanted and attached volumes, failed and successful operations, and forced detaches', async () => {
+  const plugin = `kubernetes.io/csi:${driver}`;
+  const oneVolume = (state: string) =>
+    `attachdetach_controller_total_volumes{plugin_name="${plugin}",state="${state}_state_of_world"} 1`;
+  const oneOperation = (name: string, status: string) =>
+    `storage_operation_duration_seconds_count{volume_plugin="${plugin}",operation_name="${name}",status="${status}",migrated="false"} 1`;
+  await setInUse('n1', [diskName]);
+  await Promise.all([createPod('a', 'n1'), createPod('b', 'n1')]);
+  await cluster.start([controller()], { hasMetrics: true });
+  const failure = { status: { attachError: { message: 'no such disk' } } };
+  await eventually(() => cluster.client.resource(volumeAttachments).patch(nameOn('n1'), failure, ofStatus));
+  await attach('n1');
+  const inUse = `storage_count_attachable_volumes_in_use{node="n1",volume_plugin="${plugin}"} 1`;
+  await cluster.waitForSeries(oneVolume('desired'), oneVolume('actual'), inUse);
+
+  const taints = [{ key: 'node.kubernetes.io/out-of-service', effect: 'NoExecute' }];
+  await cluster.client.resource(nodes).patch('n1', { spec: { taints } }, merge);
+  await Promise.all([deletePod('a'), deletePod('b')]);
+  await detach('n1');
+  await cluster.waitForSeries(
+    oneOperation('volume_attach', 'fail-unknown'),
+    oneOperation('volume_attach', 'success'),
+    oneOperation('volume_detach', 'success'),
+    'attach_detach_controller_attachdetach_controller_forced_detaches{reason="out-of-service"} 1',
+  );
+});
+
 test('two PersistentVolumes of one handle are not attached to two nodes, even if the cache shows no attachment', async () => {
   await createVolume('twin', 'disk');
   const blind = (cache: Cache): Cache => ({

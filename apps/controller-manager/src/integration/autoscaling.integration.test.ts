@@ -35,6 +35,8 @@ let cluster: TestCluster;
 let metrics: Server;
 /** The cpu usage of every pod. */
 let cpu = '90m';
+/** The value of all other metrics. */
+let rate = '7';
 const asked = new Set<string>();
 
 beforeAll(async () => {
@@ -79,7 +81,7 @@ async function answer({ pathname, search }: URL): Promise<object | undefined> {
     return { items: names.map((name) => ({ metadata: { name }, ...times, containers })) };
   }
   const described = rest.includes('pods') ? names : ['web'];
-  return { items: described.map((name) => ({ describedObject: { name }, ...times, window: undefined, value: '7' })) };
+  return { items: described.map((name) => ({ describedObject: { name }, ...times, window: undefined, value: rate })) };
 }
 
 async function serveMetrics(): Promise<void> {
@@ -199,6 +201,20 @@ test('pod, object and external metrics are requested at the paths of their APIs'
       '/apis/external.metrics.k8s.io/v1beta1/namespaces/default/rate?labelSelector=verb=GET',
     ]),
   );
+});
+
+test('an external metric scales a Deployment to zero and back, and the status names the generation', async () => {
+  const external = { metric: { name: 'rate' }, target: { type: 'AverageValue', averageValue: '7' } };
+  await createWorkload('worker', [{ type: 'External', external }]);
+  const autoscalers = cluster.client.resource(horizontalPodAutoscalers);
+  await autoscalers.patch('worker', { spec: { minReplicas: 0 } }, { namespace, type: 'merge' });
+  const size = async () => (await cluster.client.resource(deployments).get('worker', { namespace })).spec.replicas;
+  rate = '0';
+  await eventually(async () => expect(await size()).toBe(0));
+  const { conditions } = await statusWith('worker', { observedGeneration: 2 });
+  expect(getCondition(conditions, 'ScaledToZero')).toMatchObject({ status: 'True', observedGeneration: 2 });
+  rate = '14';
+  await eventually(async () => expect(await size()).toBe(2));
 });
 
 test('a custom resource can be a target, and a rejected scale is reported in a condition and an event', async () => {

@@ -66,7 +66,7 @@ async function evict({ metadata: { name } }: Pod): Promise<number> {
 }
 
 test('a budget allows one eviction, and the next one when the replacement is ready', async () => {
-  await cluster.start([deploymentController(2), replicaSetController(2), disruptionController()]);
+  await cluster.start([deploymentController(2), replicaSetController(2), disruptionController(2)]);
   const template = { metadata: { labels } as unknown as ObjectMeta, spec: podSpec };
   const spec = { replicas: 3, selector, template };
   await cluster.client.resource(deployments).create({ metadata: { name: 'web', namespace }, spec });
@@ -119,7 +119,7 @@ test('a budget uses the scale subresource of custom controllers, and fails for a
     cluster.client.resource(pods).create({ metadata: { name, namespace, labels, ownerReferences }, spec: podSpec });
   await pod('a', ownedBy(`${group}/v1`, 'Fleet'));
   await createBudget({ minAvailable: '50%' });
-  await cluster.start([disruptionController()]);
+  await cluster.start([disruptionController(2)]);
   await budgetWith({ expectedPods: 4, desiredHealthy: 2 });
 
   await pod('b', [{ apiVersion: 'batch/v1', kind: 'Job', name: 'j', uid: 'j', controller: true }]);

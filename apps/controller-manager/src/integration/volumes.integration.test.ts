@@ -94,6 +94,56 @@ test('a claim is bound to the smallest volume that fits, and is annotated as bou
   expect((await claimIs('b', 'Bound')).spec.volumeName).toBe('huge');
 });
 
+test('a bound claim is Unused unless a pod that has not ended refers to it, and keeps its other conditions', async () => {
+  const ofStatus = { namespace, type: 'merge', subresource: 'status' } as const;
+  const resizing = { type: 'Resizing', status: 'True' };
+  await create(volume('v', '1Gi'), claim('a', '1Gi'), claim('unbound', '9Gi'));
+  await cluster.client.resource(persistentVolumeClaims).patch('a', { status: { conditions: [resizing] } }, ofStatus);
+  const unusedIs = (status: string, reason: string) =>
+    eventually(async () => {
+      const unused = { type: 'Unused', status, reason, lastTransitionTime: expect.any(String) };
+      expect((await getClaim('a')).status?.conditions).toMatchObject([resizing, unused]);
+    });
+  await cluster.start(binding());
+  await unusedIs('True', 'NoPodsUsingPVC');
+  const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: 'a' } }];
+  const spec = { containers: [{ name: 'c', image: 'i' }], volumes };
+  await cluster.client.resource(pods).create({ metadata: { name: 'p', namespace }, spec });
+  await unusedIs('False', 'PodUsingPVC');
+  await cluster.client.resource(pods).patch('p', { status: { phase: 'Succeeded' } }, ofStatus);
+  await unusedIs('True', 'NoPodsUsingPVC');
+  expect((await getClaim('unbound')).status?.conditions).toBeUndefined();
+});
+
+test('the metrics follow an ephemeral volume from its claim to its deletion', async () => {
+  await cluster.start(binding(), { hasMetrics: true });
+  const template = { spec: claim('', '1Gi', { storageClassName: undefined }).spec };
+  const volumes = [{ name: 'v', ephemeral: { volumeClaimTemplate: template } }];
+  const spec = { containers: [{ name: 'c', image: 'i' }], volumes };
+  await cluster.client.resource(pods).create({ metadata: { name: 'p', namespace }, spec });
+  await cluster.waitForSeries('ephemeral_volume_controller_create_total 1');
+  const driver = 'disks.example.com';
+  const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
+  await cluster.client
+    .resource(storageClasses)
+    .create({ metadata: { name: 'disks', annotations }, provisioner: driver });
+  await said('p-v', 'ExternalProvisioning');
+  const source = { hostPath: undefined, csi: { driver, volumeHandle: 'v' } };
+  await create(volume('v', '1Gi', { ...source, storageClassName: 'disks', persistentVolumeReclaimPolicy: 'Delete' }));
+  await cluster.waitForSeries(
+    'retroactive_storageclass_total 1',
+    `volume_operation_total_seconds_count{plugin_name="${driver}",operation_name="provision"} 1`,
+    `pv_collector_total_pv_count{plugin_name="kubernetes.io/csi:${driver}",volume_mode="Filesystem"} 1`,
+  );
+  await cluster.client.resource(pods).delete('p', { namespace });
+  await cluster.client.resource(persistentVolumeClaims).delete('p-v', { namespace });
+  await volumeIs('v', 'Released');
+  await cluster.client.resource(persistentVolumes).delete('v');
+  await cluster.waitForSeries(
+    `volume_operation_total_seconds_count{plugin_name="${driver}",operation_name="delete"} 1`,
+  );
+});
+
 test('concurrent claims get different volumes although the binder restarts', async () => {
   const names = Array.from({ length: 12 }, (_, i) => `n${i}`);
   await create(...names.map((name) => volume(name, '1Gi')));

@@ -27,12 +27,18 @@ export function nodeLifecycleController(settings: NodeLifecycleSettings): Contro
     keys: ['nodes'],
     // A taint may have been written, so it counts for the rate of its zone.
     memoryAfterFailure: (planned, before) => planned && { ...(before ?? planned), limits: planned.limits },
-    view(_key, { cache, memory }) {
+    async view(_key, { cache, live, memory }) {
+      const storedRenewals = new Map<string, string | undefined>();
+      for (const name of memory?.overdue ?? []) {
+        const lease = await live.get(leases, heartbeats, name);
+        storedRenewals.set(name, lease?.spec.renewTime);
+      }
       const byNode = new Map<string, Lease>();
       for (const lease of cache.byIndex(leases, 'namespace', heartbeats)) byNode.set(lease.metadata.name, lease);
       return {
         nodes: cache.list(nodes),
         leases: byNode,
+        storedRenewals,
         podsOf: (node) => cache.byIndex(pods, 'node', node),
         memory,
         listening: cache.isWatching(leases),

@@ -8,6 +8,8 @@ export interface NodeHealth {
   readonly lastHeartbeatAt: number;
   readonly heartbeat: string | undefined;
   readonly leaseRenewal: string | undefined;
+  /** The last renewal that the apiserver had before the cache. */
+  readonly storedRenewal?: string | undefined;
   /** Status of the node's condition Ready at the last check. */
   readonly ready: string | undefined;
 }
@@ -41,8 +43,15 @@ export function updateNodeHealth(
     lastHeartbeatAt: alive ? now : before.lastHeartbeatAt + disconnectedMs,
     heartbeat,
     leaseRenewal,
+    storedRenewal: before?.storedRenewal,
     ready: ready?.status,
   };
+}
+
+/** Counts a renewal of the Lease that was read from the apiserver as a heartbeat, unless it is known already. */
+export function withStoredRenewal(health: NodeHealth, renewal: string | undefined, now: number): NodeHealth {
+  if (renewal === undefined || renewal === health.leaseRenewal || renewal === health.storedRenewal) return health;
+  return { ...health, lastHeartbeatAt: now, storedRenewal: renewal };
 }
 
 /**

@@ -1,5 +1,7 @@
 import type { Lease, Node } from '@wherry/api';
 import { expect, test } from 'vitest';
+import type { ViewSources } from '../runner/controller.ts';
+import { nodeLifecycleController } from './controller.ts';
 import { type NodeMemory, reconcileNodeLifecycle } from './reconcile.ts';
 
 const rates = { rate: 0.1, secondaryRate: 0.01, unhealthyThreshold: 0.55, largeZone: 50 };
@@ -15,9 +17,10 @@ function secondsOfGrace(ageSeconds: Record<string, number>): number {
     const spec = { leaseDurationSeconds: 40, renewTime: new Date(-age * 1_000).toISOString() };
     leases.set(name, { metadata: { name }, spec });
   }
+  const storedRenewals = new Map([...leases].map(([name, { spec }]) => [name, spec.renewTime]));
   let memory: NodeMemory | undefined;
   for (let second = 0; second < 100; second++) {
-    const view = { nodes, leases, podsOf: () => [], memory, listening: true, settings };
+    const view = { nodes, leases, storedRenewals, podsOf: () => [], memory, listening: true, settings };
     const plan = reconcileNodeLifecycle(view, second * 1_000);
     if (plan.status?.length) return second - 1;
     memory = plan.remember;
@@ -36,4 +39,33 @@ test('a node whose clock is behind has time for two heartbeats', () => {
 test('after an outage of the API, all nodes get the whole grace period', () => {
   expect(secondsOfGrace({ silent: 300, other: 300 })).toBe(40);
   expect(secondsOfGrace({ silent: 300, other: -300 })).toBe(40);
+});
+
+test('with an outdated cache, a node stays ready for as long as its stored Lease is renewed', async () => {
+  const lastRenewalSecond = 60;
+  const leaseAt = (second: number): Lease => ({
+    metadata: { name: 'silent' },
+    spec: { renewTime: new Date(second * 1_000).toISOString() },
+  });
+  const cache = {
+    list: () => nodes.slice(0, 1),
+    byIndex: ({ kind }: { kind: string }) => (kind === 'Lease' ? [leaseAt(0)] : []),
+    isWatching: () => true,
+  };
+  const controller = nodeLifecycleController(settings);
+  const steps: string[] = [];
+  let memory: NodeMemory | undefined;
+  for (let second = 0; second < 200; second++) {
+    const get = async (): Promise<Lease> => {
+      steps.push(`read at ${second}`);
+      return leaseAt(Math.min(second, lastRenewalSecond));
+    };
+    const view = await controller.view('nodes', { cache, live: { get }, memory } as unknown as ViewSources<NodeMemory>);
+    const plan = controller.reconcile(view!, second * 1_000);
+    memory = plan.remember;
+    if (!plan.status?.length) continue;
+    steps.push(`marked at ${second}`);
+    break;
+  }
+  expect(steps).toEqual(['read at 42', 'read at 84', 'read at 126', 'marked at 126']);
 });

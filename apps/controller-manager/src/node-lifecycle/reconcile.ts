@@ -6,6 +6,7 @@ import {
   updateNodeHealth,
   lacksHeartbeats,
   unknownConditions,
+  withStoredRenewal,
   type GracePeriods,
   type NodeHealth,
 } from './health.ts';
@@ -16,6 +17,8 @@ export interface NodeLifecycleView {
   readonly nodes: readonly Node[];
   /** Leases by node name. */
   readonly leases: ReadonlyMap<string, Lease>;
+  /** The renewal times of the overdue nodes, read from the apiserver. Undefined for a node without a Lease. */
+  readonly storedRenewals: ReadonlyMap<string, string | undefined>;
   /** Returns the pods of a node. Called only for nodes that are not ready. */
   readonly podsOf: (node: string) => readonly Pod[];
   readonly memory: NodeMemory | undefined;
@@ -34,6 +37,8 @@ export interface NodeLifecycleSettings extends GracePeriods {
 
 export interface NodeMemory {
   readonly health: Readonly<Record<string, NodeHealth>>;
+  /** Nodes that seem silent. The cache may be outdated, so the next check reads their Leases before it marks them. */
+  readonly overdue?: readonly string[];
   readonly limits: ZoneLimits;
   /** Time of the last check in milliseconds since the epoch. */
   readonly lookedAt: number;
@@ -47,20 +52,24 @@ const maxLatePeriods = 3;
  * ready.
  */
 export function reconcileNodeLifecycle(view: NodeLifecycleView, now: number): Plan<NodeMemory> {
-  const { leases, memory, settings } = view;
+  const { leases, storedRenewals, memory, settings } = view;
   const disconnectedMs = measureDisconnection(view, now);
   const known = memory?.health ?? initialHealth(view.nodes, leases, settings, now);
   const health: Record<string, NodeHealth> = {};
+  const overdue: string[] = [];
   const status: UpdateStep[] = [];
   const patch: PatchStep[] = [];
   const events: PlannedEvent[] = [];
   // The nodes with the conditions that this plan writes.
   const nodes = view.nodes.map((node) => {
     const { name } = node.metadata;
-    const heard = updateNodeHealth(node, leases.get(name), known[name], disconnectedMs, now);
+    const cached = updateNodeHealth(node, leases.get(name), known[name], disconnectedMs, now);
+    const heard = withStoredRenewal(cached, storedRenewals.get(name), now);
+    health[name] = heard;
     const conditions = lacksHeartbeats(node, heard, settings, now) ? unknownConditions(node, now) : undefined;
-    if (conditions === undefined) {
-      health[name] = heard;
+    if (conditions === undefined) return node;
+    if (!storedRenewals.has(name)) {
+      overdue.push(name);
       return node;
     }
     const updated: Node = { ...node, status: { ...node.status, conditions } };
@@ -80,8 +89,8 @@ export function reconcileNodeLifecycle(view: NodeLifecycleView, now: number): Pl
     const taints = nodeTaintsOf(node, evictions.granted.has(name), evictions.allowed, now);
     if (taints !== undefined) patch.push(taintPatch(node, taints));
   }
-  const remember = { health, limits: evictions.limits, lookedAt: now };
-  return { patch, status, events, requeueAfterMs: settings.periodMs, remember };
+  const remember = { health, overdue, limits: evictions.limits, lookedAt: now };
+  return { patch, status, events, requeueAfterMs: overdue.length > 0 ? 0 : settings.periodMs, remember };
 }
 
 /**

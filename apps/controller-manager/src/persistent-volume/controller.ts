@@ -16,6 +16,7 @@ import { keyOf } from '@wherry/client';
 import { changeInput, objectInput, type Cache, type Controller, type LiveReader } from '../runner/controller.ts';
 import { reconcileClaim, type ClaimView } from './claim.ts';
 import { registerVolumeMetrics } from './metrics.ts';
+import { VolumeOperationMetrics } from './operation-metrics.ts';
 import { reconcileVolume, type VolumeView } from './volume.ts';
 
 /**
@@ -23,6 +24,7 @@ import { reconcileVolume, type VolumeView } from './volume.ts';
  * volume, and one write would fail. Keys of claims have a slash, keys of volumes have none.
  */
 export function volumeBinder(): Controller<ClaimView | VolumeView> {
+  let metrics: VolumeOperationMetrics | undefined;
   return {
     name: 'persistentvolume-binder-controller',
     component: 'persistentvolume-controller',
@@ -35,6 +37,14 @@ export function volumeBinder(): Controller<ClaimView | VolumeView> {
         ...waitingFor('', cache),
       ]),
       changeInput(pods, (old, pod) => (old === undefined && pod !== undefined ? claimKeysOfPod(pod) : [])),
+      changeInput(persistentVolumeClaims, (old, claim, cache) => {
+        metrics?.claimChanged(old, claim, cache);
+        return [];
+      }),
+      changeInput(persistentVolumes, (old, volume) => {
+        metrics?.volumeChanged(old, volume);
+        return [];
+      }),
     ],
     outputs: { persistentvolumes: ['update', 'status'], persistentvolumeclaims: ['update', 'status'] },
     async view(key, { cache, live }) {
@@ -46,7 +56,11 @@ export function volumeBinder(): Controller<ClaimView | VolumeView> {
       return volume && { volume, claim: await claimOf(volume, cache, live) };
     },
     reconcile: (view) => ('volumes' in view ? reconcileClaim(view) : reconcileVolume(view)),
-    registerMetrics: registerVolumeMetrics,
+    registerMetrics(registry, cache) {
+      registerVolumeMetrics(registry, cache);
+      metrics = new VolumeOperationMetrics(registry);
+      return metrics;
+    },
   };
 }
 

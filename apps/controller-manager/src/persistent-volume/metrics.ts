@@ -1,9 +1,20 @@
-import { persistentVolumeClaims, persistentVolumes } from '@wherry/api';
+import { persistentVolumeClaims, persistentVolumes, type PersistentVolume } from '@wherry/api';
 import { Gauge, type Registry } from '@wherry/daemon/metrics';
 import type { Cache } from '../runner/controller.ts';
 
-/** Registers the numbers of bound and unbound claims and volumes, which are counted for each scrape. */
-export function registerVolumeMetrics(registry: Registry, cache: Cache): undefined {
+/** Registers the numbers of claims and volumes, which are counted for each scrape. */
+export function registerVolumeMetrics(registry: Registry, cache: Cache): void {
+  new Gauge({
+    name: 'pv_collector_total_pv_count',
+    help: 'Number of PersistentVolumes.',
+    labelNames: ['plugin_name', 'volume_mode'],
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const volume of cache.list(persistentVolumes))
+        this.inc({ plugin_name: pluginNameOf(volume), volume_mode: volume.spec.volumeMode ?? 'Filesystem' });
+    },
+  });
   for (const state of ['bound', 'unbound']) {
     const hasState = (phase: string | undefined): boolean => (phase === 'Bound' ? 'bound' : 'unbound') === state;
     new Gauge({
@@ -35,4 +46,16 @@ export function registerVolumeMetrics(registry: Registry, cache: Cache): undefin
       },
     });
   }
+}
+
+/** Returns the name of a CSI driver in the labels of metrics. */
+export function csiPluginName(driver: string): string {
+  return `kubernetes.io/csi:${driver}`;
+}
+
+function pluginNameOf({ spec }: PersistentVolume): string {
+  if (spec.csi) return csiPluginName(spec.csi.driver);
+  if (spec.hostPath) return 'kubernetes.io/host-path';
+  if (spec.local) return 'kubernetes.io/local-volume';
+  return spec.nfs ? 'kubernetes.io/nfs' : 'N/A';
 }

@@ -49,7 +49,7 @@ function start(controller: Controller, key: string) {
     async round(plural: string, error?: Error, resourceVersion?: string): Promise<RestRequest[]> {
       const sent: RestRequest[] = [];
       vi.spyOn(client, 'request').mockImplementation(async (request) => {
-        if (request.method === 'GET' || !request.path.includes(`/${plural}`)) return { metadata: {} };
+        if (request.method === 'GET' || !request.path.includes(`/${plural}`)) return { metadata: {}, spec: {} };
         sent.push(request);
         if (error !== undefined) throw error;
         return { metadata: { resourceVersion } };
@@ -189,5 +189,7 @@ test('a Node does not inherit the silence of an earlier one with its name', asyn
   cache(nodes, { ...node('a'), metadata: { name: 'a', uid: 'new' } });
   expect(targets(await round('nodes'))).toEqual([]);
   advance(61_000);
+  // The first round only asks for the stored Lease.
+  await round('nodes');
   expect(targets(await round('nodes'))).toContain('status');
 });

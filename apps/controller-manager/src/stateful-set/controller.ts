@@ -10,6 +10,7 @@ import { keyOf } from '@wherry/client';
 import { readRevisions } from '../controller-revision/read.ts';
 import { controlledOrMatchingObjects, ownerKeysOf } from '../ownership/candidates.ts';
 import { changeInput, objectInput, type Cache, type Controller } from '../runner/controller.ts';
+import { registerStatefulSetMetrics } from './metrics.ts';
 import { reconcileStatefulSet, type StatefulSetView } from './reconcile.ts';
 import type { BackOffMemory } from '../ownership/back-off.ts';
 
@@ -47,6 +48,7 @@ export function statefulSetController(workers: number): Controller<StatefulSetVi
       };
     },
     reconcile: reconcileStatefulSet,
+    registerMetrics: registerStatefulSetMetrics,
   };
 }
 

@@ -80,6 +80,11 @@ export function reconcileStatefulSet(view: StatefulSetView, now: number): Plan<B
   };
 }
 
+/** Returns the number of pods that may be unavailable during a rolling update. */
+export function maxUnavailableOf({ spec: { replicas = 1, updateStrategy } }: StatefulSet): number {
+  return Math.max(1, scaledValue(updateStrategy?.rollingUpdate?.maxUnavailable ?? 1, replicas, Math.floor));
+}
+
 /** An ordinal and its pod, if it exists. */
 interface Place {
   readonly ordinal: number;
@@ -195,10 +200,10 @@ class Step {
    * Returns the pods with an old revision to replace next. Unavailable pods are replaced regardless of maxUnavailable.
    */
   #outdated(): Pod[] {
-    const { maxUnavailable = 1, partition = 0 } = this.#view.set.spec.updateStrategy?.rollingUpdate ?? {};
+    const { partition = 0 } = this.#view.set.spec.updateStrategy?.rollingUpdate ?? {};
     const { replicas = 1, ordinals } = this.#view.set.spec;
     const missing = replicas - this.#members.filter(({ pod }) => this.#isAvailable(pod)).length;
-    const allowed = Math.max(1, scaledValue(maxUnavailable, replicas, Math.floor)) - missing;
+    const allowed = maxUnavailableOf(this.#view.set) - missing;
     const old = this.#members
       .filter(({ ordinal }) => ordinal - (ordinals?.start ?? 0) >= partition)
       .flatMap(({ pod }) => (isLeaving(pod) || isPodTerminal(pod) ? [] : [pod]))

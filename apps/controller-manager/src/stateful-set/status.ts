@@ -13,15 +13,14 @@ export function statefulSetStatus(
   { newest, collisionCount }: RevisionHistory,
   now: number,
 ): StatefulSetStatus {
-  const { replicas = 1, minReadySeconds = 0, updateStrategy } = set.spec;
+  const { replicas = 1, minReadySeconds = 0 } = set.spec;
   const count = (counts: (pod: Pod) => boolean): number => pods.filter(counts).length;
   const ofRevision = (name: string): number =>
     count(({ metadata }) => metadata.deletionTimestamp === undefined && metadata.labels?.[revisionNameLabel] === name);
   const updateRevision = newest.metadata.name;
   const ready = count(isPodReady);
   const updated = ofRevision(updateRevision);
-  const isComplete =
-    updateStrategy?.type !== 'OnDelete' && [updated, ready, pods.length].every((number) => number === replicas);
+  const isComplete = [updated, ready, pods.length].every((number) => number === replicas);
   const currentRevision = isComplete ? updateRevision : current;
   // Upstream's type omits zeros, except for replicas, availableReplicas and collisionCount.
   return {

@@ -12,26 +12,32 @@ import {
 } from '@wherry/api';
 import { keyOf } from '@wherry/client';
 import type { KubeObject } from '@wherry/apimachinery';
+import { podsUsingClaim } from '../persistent-volume/claim-users.ts';
 import { objectInput, type Controller } from '../runner/controller.ts';
 import type { Plan } from '../runner/plan.ts';
+import { reconcileUnusedCondition } from './unused-condition.ts';
 
 const claimFinalizer = 'kubernetes.io/pvc-protection';
 const volumeFinalizer = 'kubernetes.io/pv-protection';
 const classFinalizer = 'kubernetes.io/vac-protection';
 
-/** Delays the deletion of a claim as long as a pod on a node uses it. Pods are not scheduled with a deleted claim. */
+/**
+ * Reports whether a claim is unused, and delays its deletion as long as a pod on a node uses it. Pods are not scheduled
+ * with a deleted claim.
+ */
 export function claimProtectionController(): Controller<{ claim: PersistentVolumeClaim; isUsed: boolean }> {
   return {
     name: 'persistentvolumeclaim-protection-controller',
     component: 'persistentvolumeclaim-protection-controller',
     workers: 1,
     inputs: [objectInput(persistentVolumeClaims, (claim) => [keyOf(claim)]), objectInput(pods, claimKeysOfPod)],
-    outputs: { persistentvolumeclaims: ['update'] },
+    outputs: { persistentvolumeclaims: ['update', 'status'] },
     async view(key, { cache, live }) {
       const claim = cache.get(persistentVolumeClaims, key);
       if (claim === undefined) return undefined;
       const { namespace = '', deletionTimestamp, finalizers } = claim.metadata;
-      if (deletionTimestamp === undefined || !finalizers?.includes(claimFinalizer)) return { claim, isUsed: false };
+      if (deletionTimestamp === undefined) return { claim, isUsed: podsUsingClaim(claim, cache).length > 0 };
+      if (!finalizers?.includes(claimFinalizer)) return undefined;
       const uses = (pod: Pod): boolean =>
         Boolean(pod.spec.nodeName) && !isPodTerminal(pod) && claimKeysOfPod(pod).includes(key);
       // The cache may not show yet that a pod was bound to a node.
@@ -39,8 +45,10 @@ export function claimProtectionController(): Controller<{ claim: PersistentVolum
         cache.byIndex(pods, 'claim', key).some(uses) || (await live.list(pods, namespace)).items.some(uses);
       return { claim, isUsed };
     },
-    reconcile: ({ claim, isUsed }) =>
-      reconcileProtectionFinalizer('persistentvolumeclaims', claim, claimFinalizer, isUsed),
+    reconcile: ({ claim, isUsed }, now) => ({
+      ...reconcileProtectionFinalizer('persistentvolumeclaims', claim, claimFinalizer, isUsed),
+      ...reconcileUnusedCondition(claim, isUsed, now),
+    }),
   };
 }
 

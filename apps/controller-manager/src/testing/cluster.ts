@@ -3,7 +3,9 @@ import type { KubeObject } from '@wherry/apimachinery';
 import type { Deployment, Resource } from '@wherry/api';
 import { RestClient, type ClientConfig, type RestRequest, type StreamResponse } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
+import { Registry } from '@wherry/daemon/metrics';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import type { Controller } from '../runner/controller.ts';
 import { runControllers } from '../start.ts';
 
@@ -12,7 +14,12 @@ export interface TestCluster extends TestApiserver {
    * Runs controllers against the apiserver. Returns a function that stops them immediately, like a kill. `lagMs` delays
    * their watch events.
    */
-  start(controllers: readonly Controller[], options?: { readonly lagMs?: number }): Promise<() => Promise<void>>;
+  start(
+    controllers: readonly Controller[],
+    options?: { readonly lagMs?: number; readonly hasMetrics?: boolean },
+  ): Promise<() => Promise<void>>;
+  /** Waits until the controllers that were started with `hasMetrics` report these lines. */
+  waitForSeries(...lines: string[]): Promise<void>;
 }
 
 /** Starts an apiserver in this process, against which controllers can run. */
@@ -23,13 +30,15 @@ export async function startTestCluster(given: Parameters<typeof startTestApiserv
   const log = createLogger('test-controllers');
   log.level = process.env['TEST_CONTROLLERS_LOG'] ?? 'silent';
   const running = new Set<() => Promise<void>>();
+  const registry = new Registry();
   return {
     ...api,
-    async start(controllers, { lagMs = 0 } = {}) {
+    async start(controllers, { lagMs = 0, hasMetrics = false } = {}) {
       const client = new LaggingClient(config, lagMs);
       const stop = new AbortController();
       const ready = Promise.withResolvers<void>();
-      const run = runControllers({ client, controllers, log }, stop.signal, ready.resolve);
+      const metrics = hasMetrics ? registry : undefined;
+      const run = runControllers({ client, controllers, log, metrics }, stop.signal, ready.resolve);
       run.catch(ready.reject);
       const end = async (): Promise<void> => {
         running.delete(end);
@@ -40,6 +49,13 @@ export async function startTestCluster(given: Parameters<typeof startTestApiserv
       running.add(end);
       await ready.promise;
       return end;
+    },
+    async waitForSeries(...lines) {
+      await eventually(async () => {
+        const text = await registry.metrics();
+        const missing = lines.find((line) => !text.split('\n').includes(line));
+        if (missing !== undefined) throw new Error(`${missing} is not in:\n${text}`);
+      });
     },
     async close() {
       await Promise.all([...running].map((end) => end()));

@@ -367,6 +367,7 @@ test('the plans for nodes, evictions and pod garbage collection match the golden
         memory: undefined,
         settings,
         listening: true,
+        storedRenewals: new Map(view.nodes?.map(({ metadata }) => [metadata.name, undefined])),
         ...view,
       },
       now,

@@ -160,6 +160,10 @@ test('the plans for StatefulSets match the golden file', async () => {
       set({ updateStrategy: { type: 'OnDelete' } }, changing),
       [0, 1, 2].map((n) => member(n, old)),
     ),
+    'OnDelete: the update is complete when all pods have the new template': run(
+      set({ updateStrategy: { type: 'OnDelete' } }, changing),
+      [0, 1, 2].map((n) => member(n)),
+    ),
     'all pods have the new template: the update is complete': run(
       set({}, changing),
       [0, 1, 2].map((n) => member(n)),

@@ -36,6 +36,8 @@ export function Conditions({ object }: { readonly object: KubeObject }): VNode |
 
 export function toneOfCondition({ type, status, reason }: Pick<Condition, 'type' | 'status' | 'reason'>): Tone {
   if (status === 'Unknown') return 'warning';
+  // Both values of these conditions are normal.
+  if (type === 'Unused' || type === 'ScaledToZero') return 'neutral';
   // Pods of a completed job are not ready, and need not be.
   if (reason === 'PodCompleted') return 'neutral';
   // A pod has no sandbox before it starts and after it has finished.

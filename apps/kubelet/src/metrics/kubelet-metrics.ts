@@ -1,4 +1,4 @@
-import { Counter, Gauge, Histogram, type Registry } from '@wherry/daemon/metrics';
+import { Counter, Gauge, Histogram, type Registry, storageBuckets } from '@wherry/daemon/metrics';
 import { registerTerminations, type CountTerminations } from './termination-metrics.ts';
 
 /** The reason for syncing a pod, as in upstream's label `operation_type`. */
@@ -12,7 +12,6 @@ const podStartBuckets = [
  * and each further one is 2.5 times as large.
  */
 const runtimeBuckets = Array.from({ length: 14 }, (_, i) => 0.005 * 2.5 ** i);
-const storageBuckets = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 15, 25, 50, 120, 300, 600];
 
 /** Metrics of the kubelet's own work, with the same names as in upstream. */
 export class KubeletMetrics {

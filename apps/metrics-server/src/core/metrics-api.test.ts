@@ -135,3 +135,8 @@ test('discovery names the group, its version and its resources', () => {
   expect(get('')).toMatchObject({ kind: 'APIResourceList', resources: [{ name: 'nodes' }, { name: 'pods' }] });
   expect(api.answer('GET', new URL('https://x/apis/'), undefined)).toMatchObject({ kind: 'APIGroupList' });
 });
+
+test.for(['/nodes', '/nodes/a', '/pods'])('v1 has the same content as v1beta1 at %s', (path) => {
+  expect(get(`/../v1${path}`)).toEqual({ ...get(path), apiVersion: 'metrics.k8s.io/v1' });
+  expect(() => get(`/../v2${path}`)).toThrow('could not find');
+});

@@ -2,14 +2,7 @@ import { badRequest, methodNotAllowed, notFound, noSuchPath, statusError, type O
 import { ascending } from '@wherry/basics/compare';
 import { discoveryDocuments } from './discovery.ts';
 import { selectResponseForm } from './media-type.ts';
-import {
-  metricsApiVersion,
-  metricsGroup,
-  nodeMetrics,
-  podMetrics,
-  type MetricsObject,
-  type MetricsList,
-} from './metrics-objects.ts';
+import { metricsGroup, nodeMetrics, podMetrics, type MetricsObject, type MetricsList } from './metrics-objects.ts';
 import { isWatch, parseResourcePath, type ResourceRequest } from './request-info.ts';
 import { createSelectorMatcher } from './selectors.ts';
 import { createMetricsTable, type IncludeObject } from './table.ts';
@@ -35,10 +28,6 @@ export interface MetricsSource {
   monotonicNow(): number;
 }
 
-const emptyLists = {
-  nodes: { kind: 'NodeMetricsList', apiVersion: metricsApiVersion, metadata: {} },
-  pods: { kind: 'PodMetricsList', apiVersion: metricsApiVersion, metadata: {} },
-} as const;
 const kinds = { nodes: 'NodeMetrics', pods: 'PodMetrics' } as const;
 
 /** Answers requests to metrics.k8s.io. The responses are objects to be sent as JSON. */
@@ -61,7 +50,7 @@ export class MetricsApi {
     return form === 'json' ? found : createMetricsTable(found, form, includeObject(url.searchParams));
   }
 
-  #list({ resource, namespace }: ResourceRequest, query: URLSearchParams): MetricsList {
+  #list({ version, resource, namespace }: ResourceRequest, query: URLSearchParams): MetricsList {
     if (isWatch(query)) {
       const message = `watch is not supported on resources of kind "${resource}.${metricsGroup}"`;
       throw statusError(405, 'MethodNotAllowed', message, { group: metricsGroup, kind: resource });
@@ -72,7 +61,8 @@ export class MetricsApi {
       const metrics = isSelected(metadata) ? this.#metricsOf(resource, metadata) : undefined;
       if (metrics !== undefined) items.push(metrics);
     }
-    return { ...emptyLists[resource], items: items.sort(byName) };
+    const apiVersion = `${metricsGroup}/${version}`;
+    return { kind: `${kinds[resource]}List`, apiVersion, metadata: {}, items: items.sort(byName) };
   }
 
   #objects(resource: ResourceRequest['resource'], namespace: string): Iterable<WithMetadata> {
@@ -81,7 +71,7 @@ export class MetricsApi {
     return namespace === '' ? pods.values() : pods.inNamespace(namespace);
   }
 
-  #get({ resource, namespace, name }: ResourceRequest): MetricsObject {
+  #get({ version, resource, namespace, name }: ResourceRequest): MetricsObject {
     const { nodes, pods } = this.#source;
     const key = resource === 'nodes' ? name : `${namespace}/${name}`;
     const found = resource === 'nodes' ? nodes.get(key) : pods.get(key);
@@ -89,7 +79,7 @@ export class MetricsApi {
     const metrics = this.#metricsOf(resource, found.metadata);
     // Upstream's message has the kind instead of the resource.
     if (metrics === undefined) throw notFound({ group: metricsGroup, resource: kinds[resource].toLowerCase() }, key);
-    return { kind: kinds[resource], apiVersion: metricsApiVersion, ...metrics };
+    return { kind: kinds[resource], apiVersion: `${metricsGroup}/${version}`, ...metrics };
   }
 
   #metricsOf(resource: ResourceRequest['resource'], metadata: ObjectMeta): MetricsObject | undefined {

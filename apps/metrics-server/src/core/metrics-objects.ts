@@ -5,8 +5,8 @@ import type { MeasuredUsage } from './usage.ts';
 import type { ContainerUsage } from './usage-store.ts';
 
 export const metricsGroup = 'metrics.k8s.io';
-export const metricsVersion = 'v1beta1';
-export const metricsApiVersion = `${metricsGroup}/${metricsVersion}`;
+/** The served versions, with the preferred one first. Their objects have the same fields. */
+export const metricsVersions: readonly string[] = ['v1', 'v1beta1'];
 
 type ResourceUsage = Readonly<Record<'cpu' | 'memory', string>>;
 type Metadata = Pick<ObjectMeta, 'name' | 'namespace' | 'labels' | 'creationTimestamp'>;

@@ -1,6 +1,6 @@
-import { metricsApiVersion, metricsGroup, metricsVersion } from './metrics-objects.ts';
+import { metricsGroup, metricsVersions } from './metrics-objects.ts';
 
-const prefix = 'io.k8s.metrics.pkg.apis.metrics.v1beta1';
+const prefix = 'io.k8s.metrics.pkg.apis.metrics';
 const text = (description: string): object => ({ type: 'string', description });
 const listOf = (items: object, description: string): object => ({ type: 'array', items, description });
 
@@ -19,8 +19,8 @@ const usage = {
 };
 
 /** Returns the schemas by kind. `references` is the prefix of references to other schemas. */
-function schemas(references: string): Record<string, object> {
-  const reference = (kind: string): object => ({ $ref: `${references}${prefix}.${kind}` });
+function schemas(version: string, references: string): Record<string, object> {
+  const reference = (kind: string): object => ({ $ref: `${references}${prefix}.${version}.${kind}` });
   const list = (kind: string, description: string): object => ({
     type: 'object',
     description,
@@ -77,72 +77,82 @@ interface Operation {
   readonly parameters: readonly Parameter[];
 }
 
-const base = `/apis/${metricsApiVersion}`;
+/** The operations by their path below that of a version. */
 const operations: Readonly<Record<string, Operation>> = {
-  [`${base}/nodes`]: { action: 'list', kind: 'NodeMetrics', parameters: queryParameters },
-  [`${base}/nodes/{name}`]: { action: 'get', kind: 'NodeMetrics', parameters: [pathParameter('name')] },
-  [`${base}/pods`]: { action: 'list', kind: 'PodMetrics', parameters: queryParameters },
-  [`${base}/namespaces/{namespace}/pods`]: {
+  '/nodes': { action: 'list', kind: 'NodeMetrics', parameters: queryParameters },
+  '/nodes/{name}': { action: 'get', kind: 'NodeMetrics', parameters: [pathParameter('name')] },
+  '/pods': { action: 'list', kind: 'PodMetrics', parameters: queryParameters },
+  '/namespaces/{namespace}/pods': {
     action: 'list',
     kind: 'PodMetrics',
     parameters: [pathParameter('namespace'), ...queryParameters],
   },
-  [`${base}/namespaces/{namespace}/pods/{name}`]: {
+  '/namespaces/{namespace}/pods/{name}': {
     action: 'get',
     kind: 'PodMetrics',
     parameters: [pathParameter('name'), pathParameter('namespace')],
   },
 };
 
-function paths(responseOf: (schema: string) => object, parameterOf: (parameter: Parameter) => object): object {
+function paths(
+  version: string,
+  responseOf: (schema: string) => object,
+  parameterOf: (parameter: Parameter) => object,
+): object {
   return Object.fromEntries(
     Object.entries(operations).map(([path, { action, kind, parameters }]) => {
-      const schema = `${prefix}.${kind}${action === 'list' ? 'List' : ''}`;
+      const schema = `${prefix}.${version}.${kind}${action === 'list' ? 'List' : ''}`;
       const responses = { 200: { description: 'OK', ...responseOf(schema) } };
-      const gvk = { group: metricsGroup, version: metricsVersion, kind };
+      const gvk = { group: metricsGroup, version, kind };
       const extensions = { 'x-kubernetes-action': action, 'x-kubernetes-group-version-kind': gvk };
-      return [path, { get: { parameters: parameters.map(parameterOf), responses, ...extensions } }];
+      return [
+        `/apis/${metricsGroup}/${version}${path}`,
+        { get: { parameters: parameters.map(parameterOf), responses, ...extensions } },
+      ];
     }),
   );
 }
 
-function named(definitions: Readonly<Record<string, object>>): Record<string, object> {
+function named(version: string, definitions: Readonly<Record<string, object>>): Record<string, object> {
   return Object.fromEntries(
     Object.entries(definitions).map(([kind, schema]) => {
       const gvk =
         kind === 'ContainerMetrics'
           ? {}
-          : { 'x-kubernetes-group-version-kind': [{ group: metricsGroup, version: metricsVersion, kind }] };
-      return [`${prefix}.${kind}`, { ...schema, ...gvk }];
+          : { 'x-kubernetes-group-version-kind': [{ group: metricsGroup, version, kind }] };
+      return [`${prefix}.${version}.${kind}`, { ...schema, ...gvk }];
     }),
   );
 }
 
-const info = { title: 'Kubernetes metrics-server', version: metricsVersion };
+const info = { title: 'Kubernetes metrics-server', version: metricsVersions[0] };
 
 export function openApiV2(): object {
   const references = '#/definitions/';
   const type = { type: 'string', uniqueItems: true };
-  return {
-    swagger: '2.0',
-    info,
-    paths: paths(
+  const document = { swagger: '2.0', info, paths: {}, definitions: {} };
+  for (const version of metricsVersions) {
+    const ofVersion = paths(
+      version,
       (schema) => ({ schema: { $ref: references + schema } }),
       (parameter) => ({ ...parameter, ...type }),
-    ),
-    definitions: named(schemas(references)),
-  };
+    );
+    Object.assign(document.paths, ofVersion);
+    Object.assign(document.definitions, named(version, schemas(version, references)));
+  }
+  return document;
 }
 
-export function openApiV3(): object {
+export function openApiV3(version: string): object {
   const references = '#/components/schemas/';
   return {
     openapi: '3.0.0',
     info,
     paths: paths(
+      version,
       (schema) => ({ content: { 'application/json': { schema: { $ref: references + schema } } } }),
       (parameter) => ({ ...parameter, schema: { type: 'string' } }),
     ),
-    components: { schemas: named(schemas(references)) },
+    components: { schemas: named(version, schemas(version, references)) },
   };
 }

@@ -1,26 +1,27 @@
 import type { AccessAttributes } from '@wherry/client/delegated-auth';
-import { metricsApiVersion, metricsGroup, metricsVersion } from './metrics-objects.ts';
+import { metricsGroup, metricsVersions } from './metrics-objects.ts';
 
 export type MetricsResource = 'nodes' | 'pods';
 
 /** A request for metrics. With an empty name, it is for a list. With an empty namespace, it is for all namespaces. */
 export interface ResourceRequest {
+  readonly version: string;
   readonly resource: MetricsResource;
   readonly namespace: string;
   readonly name: string;
 }
 
 const resourcePath = new RegExp(
-  `^/apis/${metricsApiVersion.replaceAll('.', '\\.')}/(?:namespaces/([^/]+)/(?=pods))?(nodes|pods)(?:/([^/]+))?/?$`,
+  `^/apis/${metricsGroup.replaceAll('.', '\\.')}/(${metricsVersions.join('|')})/(?:namespaces/([^/]+)/(?=pods))?(nodes|pods)(?:/([^/]+))?/?$`,
 );
 
 /** Parses the path of a request for metrics. Returns undefined for other paths. */
 export function parseResourcePath(pathname: string): ResourceRequest | undefined {
-  const [, namespace = '', resource, name = ''] = resourcePath.exec(pathname) ?? [];
+  const [, version = '', namespace = '', resource, name = ''] = resourcePath.exec(pathname) ?? [];
   if (resource === undefined || (resource === 'pods' && namespace === '' && name !== '')) return undefined;
   const decoded = [namespace, name].map(decode);
   if (decoded.includes(undefined)) return undefined;
-  return { resource: resource as MetricsResource, namespace: decoded[0] ?? '', name: decoded[1] ?? '' };
+  return { version, resource: resource as MetricsResource, namespace: decoded[0] ?? '', name: decoded[1] ?? '' };
 }
 
 function decode(text: string): string | undefined {
@@ -43,12 +44,12 @@ const writeVerbs: Readonly<Record<string, string>> = {
 export function accessAttributes(method: string, url: URL): AccessAttributes {
   const request = parseResourcePath(url.pathname);
   if (request === undefined) return { nonResourceAttributes: { verb: method.toLowerCase(), path: url.pathname } };
-  const { resource, namespace, name } = request;
+  const { version, resource, namespace, name } = request;
   const collectionVerb = isWatch(url.searchParams) ? 'watch' : 'list';
   const readVerb = name === '' ? collectionVerb : 'get';
   const writeVerb = method === 'DELETE' && name === '' ? 'deletecollection' : writeVerbs[method];
   const verb = writeVerb ?? readVerb;
-  return { resourceAttributes: { verb, group: metricsGroup, version: metricsVersion, resource, namespace, name } };
+  return { resourceAttributes: { verb, group: metricsGroup, version, resource, namespace, name } };
 }
 
 export function isWatch(query: URLSearchParams): boolean {

@@ -9,7 +9,7 @@ import type { Registry } from '@wherry/daemon/metrics';
 import type { KeyPair } from '@wherry/pki';
 import type { MetricsApi } from '../core/metrics-api.ts';
 import { openApiV2, openApiV3 } from '../core/openapi.ts';
-import { metricsApiVersion } from '../core/metrics-objects.ts';
+import { metricsGroup, metricsVersions } from '../core/metrics-objects.ts';
 import { accessAttributes } from '../core/request-info.ts';
 import type { RequestAuthenticator } from './request-authenticator.ts';
 
@@ -93,6 +93,8 @@ async function answer(options: ApiServerOptions, request: IncomingMessage): Prom
   const paths = ['/healthz', '/livez', '/metrics', '/readyz', '/version'];
   const page = await options.health.zPages?.answer({ path: url.pathname, accept: headers.accept, paths });
   if (page !== undefined) return page;
+  const described = metricsVersions.find((version) => url.pathname === openApiPath(version));
+  if (described !== undefined) return json(openApiV3(described));
   switch (url.pathname) {
     case '/metrics':
       return { status: 200, contentType: options.metrics.contentType, body: await options.metrics.metrics() };
@@ -101,20 +103,23 @@ async function answer(options: ApiServerOptions, request: IncomingMessage): Prom
     case '/openapi/v2':
       return withEtag(json(openApiV2()));
     case '/openapi/v3':
-      return json({
-        paths: { [`apis/${metricsApiVersion}`]: { serverRelativeURL: `${openApiPath}?hash=${openApiHash()}` } },
-      });
-    case openApiPath:
-      return json(openApiV3());
+      return json(openApiIndex());
     default:
       return json(options.api.answer(method, url, headers.accept));
   }
 }
 
-const openApiPath = `/openapi/v3/apis/${metricsApiVersion}`;
+function openApiPath(version: string): string {
+  return `/openapi/v3/apis/${metricsGroup}/${version}`;
+}
 
-function openApiHash(): string {
-  return hashOf(JSON.stringify(openApiV3()));
+function openApiIndex(): object {
+  const paths: Record<string, object> = {};
+  for (const version of metricsVersions) {
+    const hash = hashOf(JSON.stringify(openApiV3(version)));
+    paths[`apis/${metricsGroup}/${version}`] = { serverRelativeURL: `${openApiPath(version)}?hash=${hash}` };
+  }
+  return { paths };
 }
 
 function withEtag(response: Response): Response {

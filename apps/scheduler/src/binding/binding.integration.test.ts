@@ -14,6 +14,8 @@ let calls: string[];
 let evicted: Promise<void>;
 /** Writes of conditions wait for it. */
 let marked: Promise<void>;
+/** The message of the last condition. */
+let lastMessage: string;
 let scheduler: Scheduler;
 let stop: AbortController;
 let running: Promise<void>;
@@ -36,7 +38,8 @@ beforeEach(() => {
     profiles: createDefaultProfiles((info, nodeName, signal) => bind(info.pod, nodeName, signal)),
     write: {
       bind,
-      async markUnscheduled(pod, { reason, nominatedNodeName }) {
+      async markUnscheduled(pod, { reason, message, nominatedNodeName }) {
+        lastMessage = message;
         calls.push([`mark ${pod.metadata.name} ${reason}`, nominatedNodeName ?? []].flat().join(' '));
         await marked;
       },
@@ -255,6 +258,26 @@ test('binds a pod after its running report, and drops its waiting one', async ()
   endWrites();
   await eventually(() => scheduler.isIdle);
   expect([countOf('bind'), countOf('mark')]).toEqual([3, 2]);
+});
+
+test('names the node of a preemption, and binds the pod only after this report is written', async () => {
+  const write = Promise.withResolvers<void>();
+  marked = write.promise;
+  outcomes = ['bound', 'bound'];
+  const low = podFixture({ name: 'low', cpu: '1', on: 'n' });
+  scheduler.changes.setPod(undefined, low);
+  scheduler.changes.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
+  await eventually(() => calls.includes('Preempted low'));
+  scheduler.changes.removePod(low);
+  await eventually(() => scheduler.state.isAssumed('default/vip'));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'later' }));
+  await eventually(() => calls.includes('Scheduled later'));
+  write.resolve();
+  expect(calls).not.toContain('bind vip n');
+  await eventually(() => calls.includes('Scheduled vip'));
+  expect(lastMessage).toBe(
+    '0/1 nodes are available: 1 Insufficient cpu. preemption: found a potential placement for pod on node n, preempting 1 victims',
+  );
 });
 
 test('writes no report after a stop, and those of the remaining pods when it runs again', async () => {

@@ -13,6 +13,11 @@ import type { ScoringStrategy, ShapePoint } from '../plugins/scoring-strategy.ts
 import type { PluginArgs } from './schema.ts';
 import { validateNodeAffinity } from './validate-node-affinity.ts';
 
+const preferFreeStorage: readonly ShapePoint[] = [
+  { utilization: 0, score: 10 },
+  { utilization: 100, score: 0 },
+];
+
 const cpuAndMemory = [{ name: 'cpu' }, { name: 'memory' }];
 const scoringStrategies = ['LeastAllocated', 'MostAllocated', 'RequestedToCapacityRatio'] as const;
 
@@ -26,7 +31,10 @@ export function createPluginOptions(args: Partial<PluginArgs>): PluginOptions {
   return {
     NodeAffinity: { addedAffinity: args.NodeAffinity?.addedAffinity },
     NodeResourcesFit: fitOptions(args.NodeResourcesFit ?? {}),
-    VolumeBinding: { bindTimeoutMs: (args.VolumeBinding?.bindTimeoutSeconds ?? 600) * 1_000 },
+    VolumeBinding: {
+      bindTimeoutMs: (args.VolumeBinding?.bindTimeoutSeconds ?? 600) * 1_000,
+      shape: args.VolumeBinding?.shape?.length ? args.VolumeBinding.shape : preferFreeStorage,
+    },
     PodTopologySpread: {
       defaultConstraints: spread.defaultingType === 'List' ? (spread.defaultConstraints ?? []) : 'System',
     },
@@ -157,8 +165,7 @@ const validators: Validators = {
       const detail = 'invalid BindTimeoutSeconds, should not be a negative value';
       errors.push(fieldInvalid(`${path}.bindTimeoutSeconds`, bindTimeoutSeconds, detail));
     }
-    if (shape !== undefined)
-      errors.push(fieldForbidden(`${path}.shape`, 'this scheduler does not score the storage capacity of nodes'));
+    if (shape?.length) errors.push(...validateShape(`${path}.shape`, shape));
     return errors;
   },
 };

@@ -31,7 +31,13 @@ test('has the defaults of upstream without any field', () => {
   expect(profiles[0]?.options).toMatchObject({
     InterPodAffinity: { hardPodAffinityWeight: 1, ignorePreferredTermsOfExistingPods: false },
     DefaultPreemption: { minCandidateNodesPercentage: 10, minCandidateNodesAbsolute: 100 },
-    VolumeBinding: { bindTimeoutMs: 600_000 },
+    VolumeBinding: {
+      bindTimeoutMs: 600_000,
+      shape: [
+        { utilization: 0, score: 10 },
+        { utilization: 100, score: 0 },
+      ],
+    },
     PodTopologySpread: { defaultConstraints: 'System' },
   });
 });
@@ -129,8 +135,8 @@ describe('invalid files', () => {
       'profiles[0].plugins.preFilter: Forbidden: plugin "InterPodAffinity" is enabled for filter and needs preFilter: enable or disable both',
     ],
     [
-      'profiles: [{ pluginConfig: [{ name: VolumeBinding, args: { shape: [{ utilization: 0, score: 0 }] } }] }]',
-      'profiles[0].pluginConfig[0].args.shape: Forbidden: this scheduler does not score the storage capacity of nodes',
+      'profiles: [{ pluginConfig: [{ name: VolumeBinding, args: { shape: [{ utilization: 0, score: 11 }] } }] }]',
+      'profiles[0].pluginConfig[0].args.shape[0].score: Invalid value: 11: not in valid range [0, 10]',
     ],
     [
       'profiles: [{ pluginConfig: [{ name: DynamicResources, args: {} }] }]',

@@ -1,4 +1,4 @@
-import type { SchedulingDiagnosis, PodRejection } from './plugin.ts';
+import type { SchedulingDiagnosis, PodRejection, PreemptionCandidate } from './plugin.ts';
 
 export const noNodesMessage = 'no nodes available to schedule pods';
 
@@ -16,6 +16,11 @@ export function fitErrorMessage(diagnosis: SchedulingDiagnosis, postFilterMessag
     if (reasons.length > 0) message += ` ${reasons.join(', ')}.`;
   }
   return postFilterMessage === undefined ? message : `${message} ${postFilterMessage}`;
+}
+
+/** Returns upstream's message for a pod that gets its node by preemption. */
+export function preemptionMessage({ node, victims }: PreemptionCandidate): string {
+  return `preemption: found a potential placement for pod on node ${node}, preempting ${victims.length} victims`;
 }
 
 function countReasons(diagnosis: SchedulingDiagnosis): string[] {

@@ -2,7 +2,7 @@ import { maxNodeScore, type Plugin } from '../framework/plugin.ts';
 
 const megabyte = 1024 * 1024;
 const minBytes = 23 * megabyte;
-const maxBytesPerContainer = 1_000 * megabyte;
+const maxBytesPerImage = 1_000 * megabyte;
 
 /**
  * Prefers nodes that already have the images of the pod. An image counts less if few nodes have it, because these nodes
@@ -12,14 +12,16 @@ export const imageLocality: Plugin = {
   name: 'ImageLocality',
   score(_cycle, info, node, view) {
     if (node.imageBytes.size === 0) return 0;
-    const containers = [...(info.pod.spec.initContainers ?? []), ...info.pod.spec.containers];
+    const { initContainers = [], containers, volumes = [] } = info.pod.spec;
+    const images = [...initContainers, ...containers].map(({ image }) => image);
+    for (const { image } of volumes) if (image !== undefined) images.push(image.reference);
     let sum = 0;
-    for (const { image } of containers) {
+    for (const image of images) {
       const name = normalizedImage(image ?? '');
       const bytes = node.imageBytes.get(name);
       if (bytes !== undefined) sum += Math.trunc(bytes * (view.imageNodes(name) / view.nodes.length));
     }
-    const max = maxBytesPerContainer * containers.length;
+    const max = maxBytesPerImage * images.length;
     const bounded = Math.min(max, Math.max(minBytes, sum));
     return Math.trunc((maxNodeScore * (bounded - minBytes)) / (max - minBytes));
   },

@@ -11,9 +11,14 @@ import { schedulePod } from '../framework/schedule-pod.ts';
 import { nodeFixture, podFixture, type NodeFixtureOptions, type PodFixtureOptions } from '../testing/pod-fixture.ts';
 import { emptyVolumeStorage } from './index.ts';
 import { createNodeScorer, type ScoringStrategy } from './scoring-strategy.ts';
+import type { VolumeStorage } from './volume-binding.ts';
 
 /** The profile with the given arguments, and optionally only some plugins for Score. */
 function profileWith(pluginConfig: string, ...score: string[]): Profile {
+  return profileOn(emptyVolumeStorage.storage, pluginConfig, score);
+}
+
+function profileOn(storage: VolumeStorage, pluginConfig: string, score: readonly string[] = []): Profile {
   const enabled = score.map((name) => ({ name }));
   const { configuration } = readConfiguration(
     {
@@ -28,7 +33,7 @@ function profileWith(pluginConfig: string, ...score: string[]): Profile {
     },
     '.',
   );
-  return createProfile(configuration.profiles[0]!, { bind: async () => undefined, ...emptyVolumeStorage });
+  return createProfile(configuration.profiles[0]!, { bind: async () => undefined, ...emptyVolumeStorage, storage });
 }
 
 interface Cluster {
@@ -226,4 +231,47 @@ test('DefaultPreemption ends its search after the configured number of candidate
   expect(candidates('')).toBe(20);
   expect(candidates('minCandidateNodesPercentage: 10, minCandidateNodesAbsolute: 3')).toBe(3);
   expect(candidates('minCandidateNodesPercentage: 50, minCandidateNodesAbsolute: 3')).toBe(10);
+});
+
+describe('VolumeBinding', () => {
+  const sizes: Record<string, string> = { medium: '4Gi', small: '2Gi', large: '9Gi' };
+  const nodes = Object.keys(sizes).map((name) => ({ name }));
+  const pod = { name: 'p', spec: { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] } };
+  const metadata = { name: 'disks' };
+  const storageClassName = metadata.name;
+  const withClaim: VolumeStorage = {
+    ...emptyVolumeStorage.storage,
+    claim: () => ({
+      metadata: { name: 'data', namespace: 'default' },
+      spec: { storageClassName, resources: { requests: { storage: '1Gi' } } },
+    }),
+    storageClass: () => ({ metadata, provisioner: 'disks', volumeBindingMode: 'WaitForFirstConsumer' }),
+  };
+  const volumes = Object.entries(sizes).map(([name, storage]) => {
+    const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [name] }];
+    const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } };
+    const spec = { storageClassName, capacity: { storage }, nodeAffinity };
+    return { metadata: { name }, spec, status: { phase: 'Available' } };
+  });
+  const storages: Record<string, VolumeStorage> = {
+    volume: { ...withClaim, volumesOf: () => volumes },
+    'published capacity': {
+      ...withClaim,
+      csiDriver: () => ({ metadata, spec: { storageCapacity: true } }),
+      capacitiesOf: (_class, node) => [{ metadata, storageClassName, capacity: sizes[node.metadata.name] }],
+    },
+  };
+
+  test.for(Object.entries(storages))('prefers the largest %s, or the smallest with a rising shape', ([, storage]) => {
+    const shape = '[{ utilization: 0, score: 0 }, { utilization: 100, score: 10 }]';
+    const rising = `[{ name: VolumeBinding, args: { shape: ${shape} } }]`;
+    expect(schedule(profileOn(storage, '[]'), { nodes }, pod)).toBe('large');
+    expect(schedule(profileOn(storage, rising), { nodes }, pod)).toBe('small');
+  });
+});
+
+test('ImageLocality counts the images of volumes', () => {
+  const nodes = [{ name: 'a' }, { name: 'b', images: { 'model:1': 900_000_000 } }, { name: 'c' }];
+  const volumes = [{ name: 'v', image: { reference: 'model:1' } }];
+  expect(schedule(profileWith('[]'), { nodes }, { name: 'p', spec: { volumes } })).toBe('b');
 });

@@ -30,12 +30,16 @@ export function createNodeScorer(strategy: ScoringStrategy): ScoreNode {
   const { type, resources, shape } = strategy;
   if (type === 'LeastAllocated' && isCpuAndMemory(resources)) return leastAllocatedCpuAndMemory;
   if (type === 'RequestedToCapacityRatio') {
-    const scoreOf = (requested: number, allocatable: number): number =>
-      interpolate(shape, requested > allocatable ? 100 : Math.trunc((requested * 100) / allocatable));
+    const scoreOf = (requested: number, allocatable: number): number => scoreByShape(shape, requested, allocatable);
     // Like upstream, resources with the score 0 do not count, and the result is rounded.
     return weightedMean(resources, scoreOf, (score) => score > 0, Math.round);
   }
   return weightedMean(resources, type === 'MostAllocated' ? mostAllocated : leastAllocated, () => true, Math.trunc);
+}
+
+/** Returns the score for the requested part of a capacity, from 0 to maxNodeScore. */
+export function scoreByShape(shape: readonly ShapePoint[], requested: number, capacity: number): number {
+  return interpolate(shape, requested >= capacity ? 100 : Math.trunc((requested * 100) / capacity));
 }
 
 function isCpuAndMemory(resources: readonly WeightedResource[]): boolean {

@@ -18,6 +18,8 @@ import type { Plugin, PodRejection } from '../framework/plugin.ts';
 import type { PodInfo } from '../state/pod-info.ts';
 import type { DriverLister } from './node-volume-limits.ts';
 import { concernsClaims, podClaimsOf, sizeOf, type ClaimLister, type PodClaims } from './pod-claims.ts';
+import type { ShapePoint } from './scoring-strategy.ts';
+import { scoreStorage, type StorageUse } from './storage-score.ts';
 
 export interface VolumeStorage extends ClaimLister, DriverLister {
   volumesOf(className: string): readonly PersistentVolume[];
@@ -37,6 +39,8 @@ export interface VolumeAssignments {
   readonly bind: readonly { readonly claim: PersistentVolumeClaim; readonly volume: PersistentVolume }[];
   /** Claims for which a provisioner creates a new volume on the node. */
   readonly provision: readonly PersistentVolumeClaim[];
+  /** The storage by which the node is scored: the existing volumes, or without any, the published capacities. */
+  readonly uses: readonly StorageUse[];
 }
 
 const podClaims = createStateKey<PodClaims>('VolumeBinding');
@@ -48,6 +52,8 @@ const volumeGone = reject('node(s) unavailable due to one or more pvc(s) bound t
 export interface VolumeBindingOptions {
   /** Time limit for the binding of the volumes of a pod. */
   readonly bindTimeoutMs: number;
+  /** The score of a node by the percentage of its storage that the claims would take. */
+  readonly shape: readonly ShapePoint[];
 }
 
 /**
@@ -62,12 +68,12 @@ export class AssumedVolumes {
 
 /**
  * Rejects nodes from which the volumes of the pod cannot be reached. Selects volumes for claims with
- * WaitForFirstConsumer.
+ * WaitForFirstConsumer, and scores nodes by their room for these claims.
  */
 export function volumeBinding(
   storage: VolumeStorage,
   assumed: AssumedVolumes,
-  { bindTimeoutMs }: VolumeBindingOptions,
+  { bindTimeoutMs, shape }: VolumeBindingOptions,
 ): Plugin {
   /** The volumes that the last run of Filter found for each node, by pod. */
   const wanted = new WeakMap<PodInfo, Map<string, VolumeAssignments>>();
@@ -91,6 +97,8 @@ export function volumeBinding(
       wanted.get(info)?.set(node.metadata.name, found);
       return undefined;
     },
+    preScore: (cycle) => (cycle.read(podClaims)?.delayed.length ? undefined : 'skip'),
+    score: (_cycle, info, { name }) => scoreStorage(wanted.get(info)?.get(name)?.uses ?? [], shape),
     reserve(info, nodeName) {
       const { bind = [], provision = [] } = wanted.get(info)?.get(nodeName) ?? {};
       for (const { volume } of bind) assumed.volumes.set(volume.metadata.name, volume);
@@ -130,6 +138,7 @@ function assignVolumes(
   }
   const bind: { claim: PersistentVolumeClaim; volume: PersistentVolume }[] = [];
   const provision: PersistentVolumeClaim[] = [];
+  const pools: StorageUse[] = [];
   for (const claim of claims.delayed) {
     const selected = assumed.nodes.get(keyOf(claim)) ?? claim.metadata.annotations?.[volumeAnnotations.selectedNode];
     if (selected !== undefined && selected !== node.metadata.name) return noVolumes;
@@ -145,23 +154,29 @@ function assignVolumes(
     }
     const storageClass = storage.storageClass(storageClassOf(claim));
     if (storageClass === undefined || !canProvision(storageClass, node)) return noVolumes;
-    if (!hasCapacity(storage, storageClass, claim, node)) return noSpace;
     provision.push(claim);
+    if (storage.csiDriver(storageClass.provisioner)?.spec.storageCapacity !== true) continue;
+    const published = findCapacity(storage, claim, node);
+    if (published === undefined) return noSpace;
+    pools.push({ claim, source: keyOf(published), capacity: published.capacity });
   }
-  return { node, bind, provision };
+  const volumes = bind.map(({ claim, volume }) => ({
+    claim,
+    source: keyOf(volume),
+    capacity: volume.spec.capacity?.['storage'],
+  }));
+  return { node, bind, provision, uses: volumes.length > 0 ? volumes : pools };
 }
 
-/** Whether the driver of a class has room for the claim near the node. This is assumed if it publishes no capacity. */
-function hasCapacity(
+/** Returns a published capacity near the node that has room for the claim. */
+function findCapacity(
   storage: VolumeStorage,
-  { metadata, provisioner }: StorageClass,
   claim: PersistentVolumeClaim,
   node: Node,
-): boolean {
-  if (storage.csiDriver(provisioner)?.spec.storageCapacity !== true) return true;
+): CSIStorageCapacity | undefined {
   return storage
-    .capacitiesOf(metadata.name, node)
-    .some(
+    .capacitiesOf(storageClassOf(claim), node)
+    .find(
       ({ maximumVolumeSize, capacity }) => compareQuantities(maximumVolumeSize ?? capacity ?? '0', sizeOf(claim)) >= 0,
     );
 }

@@ -1,4 +1,4 @@
-import { apiServices, getCondition, localPath, storageClasses } from '@wherry/api';
+import { apiServices, getCondition, localPath, storageClasses, type APIService } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { apply } from '../kit/apply.ts';
 import { waitFor } from '../kit/wait-for.ts';
@@ -20,21 +20,19 @@ async function ensureStorageClass(client: RestClient): Promise<void> {
 
 async function registerMetrics(client: RestClient, { port, ca }: { port: number; ca: string }): Promise<void> {
   const service = { name: 'metrics-server', namespace: 'kube-system' };
-  const name = 'v1beta1.metrics.k8s.io';
-  const priorities = { groupPriorityMinimum: 100, versionPriority: 100 };
-  const spec = {
-    group: 'metrics.k8s.io',
-    version: 'v1beta1',
-    ...priorities,
-    service: { ...service, port },
-    caBundle: btoa(ca),
-  };
   await apply(client, {
     apiVersion: 'v1',
     kind: 'Service',
     metadata: service,
     spec: { type: 'ExternalName', externalName: '127.0.0.1' },
   });
+  const priorities = { groupPriorityMinimum: 100, versionPriority: 100 };
+  const spec = { group: 'metrics.k8s.io', ...priorities, service: { ...service, port }, caBundle: btoa(ca) };
+  await Promise.all(['v1', 'v1beta1'].map((version) => registerApi(client, { ...spec, version })));
+}
+
+async function registerApi(client: RestClient, spec: APIService['spec']): Promise<void> {
+  const name = `${spec.version}.${spec.group}`;
   await apply(client, { apiVersion: 'apiregistration.k8s.io/v1', kind: 'APIService', metadata: { name }, spec });
   await waitFor(
     client,

@@ -6,6 +6,7 @@ import { readMissingVersions } from './gateway/install-definitions.ts';
 import { canLoadBalancerBeIdle } from './idle-load-balancer.ts';
 import { installTraefikKinds } from './ingress/install-kinds.ts';
 import { wherryAppsOf, type ManifestValues, renderManifest, readChosenManifest } from './manifest.ts';
+import { withoutUnservedMetrics } from './metrics-v1.ts';
 import { releaseUserObjects } from './release-user-objects.ts';
 import { manifestAndRecordedObjects, deleteAddOnObjects, updateAddOn } from './update-add-on.ts';
 
@@ -113,12 +114,13 @@ export async function applyAddOn(
   if (addOn.name === 'ingress') await installTraefikKinds(client);
   const withGatewayApi = addOn.name === 'ingress' && (await canServeGatewayApi(client));
   const isIdle = addOn.name === 'load-balancer' && (await canLoadBalancerBeIdle(client));
-  const manifest = renderManifest(addOn, readChosenManifest(addOn, values), { ...values, withGatewayApi, isIdle });
+  const rendered = renderManifest(addOn, readChosenManifest(addOn, values), { ...values, withGatewayApi, isIdle });
+  const { manifest, messages } = await withoutUnservedMetrics(client, rendered, force);
   const { objects, ...outcome } = await updateAddOn(client, manifest, { addOn, record, force });
   // Without a record, the next call still recognizes the objects of an earlier version.
   const isUnfinished = outcome.failed && record.applied === undefined;
   if (!isUnfinished) await recordIfChanged(client, addOn, record, { values, objects });
-  return outcome;
+  return { ...outcome, messages: [...outcome.messages, ...messages] };
 }
 
 /**

@@ -77,3 +77,8 @@ export function withDisruptionAllowedCondition(status: PodDisruptionBudgetStatus
   };
   return withCondition(status.conditions, condition, now);
 }
+
+/** Whether an autoscaler has itself scaled its target to zero. Only then does it start the target again. */
+export function hasScaledToZero(autoscaler: WithConditions<{ type: string; status: string }> | undefined): boolean {
+  return getCondition(autoscaler?.status?.conditions, 'ScaledToZero')?.status === 'True';
+}

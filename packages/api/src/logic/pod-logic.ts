@@ -1,5 +1,13 @@
 // These functions need none of the schemas, so a browser can load them as `@wherry/api/pod-logic`.
-export { getCondition, isNodeReady, isPodActive, isPodReady, isPodTerminal, readyCondition } from './conditions.ts';
+export {
+  getCondition,
+  hasScaledToZero,
+  isNodeReady,
+  isPodActive,
+  isPodReady,
+  isPodTerminal,
+  readyCondition,
+} from './conditions.ts';
 export { localPath } from './local-path.ts';
 export { imageBuildCommand, ownImageName } from './own-images.ts';
 export { podLimits, podRequests } from './pod-requests.ts';

@@ -120,15 +120,19 @@ export const HorizontalPodAutoscalerSpec = object('io.k8s.api.autoscaling.v2.Hor
     list(MetricSpec, { listType: 'atomic' }),
     'Metrics that determine the number of pods. Defaults to an average CPU utilization of 80%.',
   ),
-  minReplicas: pointer(2, int32, 'Minimum number of pods. Defaults to 1.'),
+  minReplicas: pointer(
+    2,
+    int32,
+    'Minimum number of pods. Defaults to 1. The value 0 needs a metric of type Object or External.',
+  ),
   scaleTargetRef: required(1, CrossVersionObjectReference, 'Workload to scale.'),
 });
 export type HorizontalPodAutoscalerSpec = Static<typeof HorizontalPodAutoscalerSpec>;
 
-export const HorizontalPodAutoscalerCondition = object(
-  'io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition',
-  conditionFields,
-);
+export const HorizontalPodAutoscalerCondition = object('io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition', {
+  ...conditionFields,
+  observedGeneration: pointer(6, int64, 'Generation of the autoscaler for which the condition was set.'),
+});
 export type HorizontalPodAutoscalerCondition = Static<typeof HorizontalPodAutoscalerCondition>;
 
 export const MetricValueStatus = object('io.k8s.api.autoscaling.v2.MetricValueStatus', {
@@ -225,7 +229,11 @@ export const AutoscalingV1HorizontalPodAutoscalerSpec = object(
   'io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerSpec',
   {
     maxReplicas: required(3, int32, 'Maximum number of pods.'),
-    minReplicas: pointer(2, int32, 'Minimum number of pods. Defaults to 1.'),
+    minReplicas: pointer(
+      2,
+      int32,
+      'Minimum number of pods. Defaults to 1. The value 0 needs a metric of type Object or External.',
+    ),
     scaleTargetRef: required(1, AutoscalingV1CrossVersionObjectReference, 'Workload to scale.'),
     targetCPUUtilizationPercentage: pointer(
       4,

@@ -88,3 +88,6 @@ function collectProcessMetrics(registry: Registry): void {
     },
   });
 }
+
+/** Upstream's buckets for the durations of operations on volumes, in seconds. */
+export const storageBuckets = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 15, 25, 50, 120, 300, 600];

@@ -7,6 +7,7 @@ import { commandOn, createCommand, editCommands, note, replaceCommand } from '..
 import { jsonPatchPodsCommands, podSpecOf } from '../repairs/pod-templates.ts';
 import { mergeArguments, recreateCommands } from '../repairs/recreate.ts';
 import { listNames, namesOf } from '../wording.ts';
+import { autoscaledToZeroNote } from './autoscalers.ts';
 import { excludeNodes } from './node-rules.ts';
 
 /** Notes the settings of workloads that may be intended, but often explain a surprise. */
@@ -15,12 +16,13 @@ export function* checkRisks(view: ClusterView): Iterable<Fault> {
     if (!workloadKinds.has(workload.kind ?? '') || view.topOf(workload) !== workload) continue;
     const { replicas = 1, suspend, strategy } = (workload as Deployment & Job).spec;
     if (replicas === 0 && !isIdleLoadBalancer(workload as Deployment))
-      yield noteOn(
-        workload,
-        'ScaledToZero',
-        'runs no pods, because it has 0 replicas',
-        commandOn('scale', workload, '--replicas=1'),
-      );
+      yield autoscaledToZeroNote(view, workload) ??
+        noteOn(
+          workload,
+          'ScaledToZero',
+          'runs no pods, because it has 0 replicas',
+          commandOn('scale', workload, '--replicas=1'),
+        );
     if (suspend)
       yield noteOn(
         workload,

@@ -9,6 +9,7 @@ import { failuresIn, logOf } from '../logs.ts';
 import { commandOn, editCommands, note, replaceCommand, replacePortCommand } from '../repairs/commands.ts';
 import { allContainers, editPodsCommands } from '../repairs/pod-templates.ts';
 import { countOf, listNames, sentence, similarName, titleOf } from '../wording.ts';
+import { autoscaledToZeroNote } from './autoscalers.ts';
 import { listeningPorts } from './stock-servers.ts';
 
 /** Cloud providers take a few minutes for a load balancer. */
@@ -120,12 +121,13 @@ function* explainNoPods(view: ClusterView, service: Service): Iterable<Observati
     .map(({ object }) => object);
   const [first] = selected;
   if (first !== undefined && selected.every((one) => (one as Deployment).spec.replicas === 0)) {
-    yield faultOf(service, {
-      reason: 'ScaledToZero',
-      cause: `${titleOf(service)} has no endpoints, because ${titleOf(first)} is scaled to 0 replicas.`,
-      evidence: [`The selector is ${formatLabels(selector)}.`],
-      repair: commandOn('scale', first, '--replicas=1'),
-    });
+    yield autoscaledToZeroNote(view, first, service) ??
+      faultOf(service, {
+        reason: 'ScaledToZero',
+        cause: `${titleOf(service)} has no endpoints, because ${titleOf(first)} is scaled to 0 replicas.`,
+        evidence: [`The selector is ${formatLabels(selector)}.`],
+        repair: commandOn('scale', first, '--replicas=1'),
+      });
   }
   if (first !== undefined) return yield* selected.map((workload) => symptomOf(service, workload));
   const pods = view.list('Pod', namespace).filter((pod) => isPodActive(pod) && view.ownerOf(pod) === undefined);

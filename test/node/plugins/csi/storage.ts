@@ -107,7 +107,8 @@ export class Storage {
       const { status } = await this.#claims.get(claim, { namespace });
       if (this.cluster.target === 'upstream') await this.touch(pod);
       expect(status).toEqual(expect.objectContaining({ capacity: { storage } }));
-      expect([status?.conditions ?? [], status?.allocatedResourceStatuses ?? {}]).toEqual([[], {}]);
+      const ofResizing = status?.conditions?.filter(({ type }) => type !== 'Unused');
+      expect([ofResizing ?? [], status?.allocatedResourceStatuses ?? {}]).toEqual([[], {}]);
     });
   }
 

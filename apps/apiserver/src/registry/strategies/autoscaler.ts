@@ -1,6 +1,6 @@
 import type { AutoscalingV1HorizontalPodAutoscaler, HorizontalPodAutoscaler } from '@wherry/api';
 import { autoscalerFromV1, autoscalerToV1, keepAutoscalerAnnotations } from '@wherry/api/conversion';
-import type { KubeObject } from '@wherry/apimachinery';
+import { deepEqual, type KubeObject } from '@wherry/apimachinery';
 import type { Conversion } from '../served.ts';
 import type { Strategy } from '../strategy.ts';
 
@@ -14,6 +14,7 @@ export const autoscalingV1Conversion: Conversion = {
 
 export const autoscalerStrategy: Strategy = {
   hasStatus: true,
+  countsGeneration: true,
   allowsUnconditionalUpdate: true,
   prepareForCreate(object) {
     const autoscaler = object as HorizontalPodAutoscaler;
@@ -21,7 +22,11 @@ export const autoscalerStrategy: Strategy = {
     if (isV1(object)) keepAutoscalerAnnotations(object, { ...object, metadata: { name: '' } }, 'status');
   },
   prepareForUpdate(object, old) {
-    if (isV1(object)) keepAutoscalerAnnotations(object, old as V1, 'status');
+    if (!isV1(object)) return;
+    keepAutoscalerAnnotations(object, old as V1, 'status');
+    // In v1, parts of the spec are annotations.
+    if (!deepEqual(autoscalerFromV1(object).spec, autoscalerFromV1(old as V1).spec))
+      object.metadata.generation = (old.metadata.generation ?? 0) + 1;
   },
   prepareForStatusUpdate(object, old) {
     if (isV1(object)) keepAutoscalerAnnotations(object, old as V1, 'spec');

@@ -140,7 +140,7 @@ describe('an autoscaler in the versions v1 and v2', () => {
       metadata: of('both'),
       spec: { maxReplicas: 3, scaleTargetRef, metrics, behavior },
     });
-    const conditions = [{ type: 'AbleToScale', status: 'True' }];
+    const conditions = [{ type: 'AbleToScale', status: 'True', observedGeneration: 1 }];
     await v2().updateStatus({ ...made, status: { currentReplicas: 1, desiredReplicas: 2, conditions } });
     const old = await v1().get('both', inDefault);
     expect(old.metadata.annotations).toHaveProperty([`${prefix}metrics`]);
@@ -152,6 +152,16 @@ describe('an autoscaler in the versions v1 and v2', () => {
     expect(after.status).toMatchObject({ desiredReplicas: 2, conditions });
     expect(after.metadata).toMatchObject({ labels });
     expect(after.metadata.annotations).toBeUndefined();
+  });
+
+  test('counts the changes of its spec, also those in the annotations of v1', async () => {
+    await v2().create({ metadata: of('counted'), spec: { maxReplicas: 3, scaleTargetRef } });
+    const generationAfter = async (patch: object) =>
+      (await v1().patch('counted', patch, { ...inDefault, type: 'merge' })).metadata.generation;
+    expect(await generationAfter({ metadata: { labels } })).toBe(1);
+    expect(await generationAfter({ spec: { maxReplicas: 4 } })).toBe(2);
+    const metrics = JSON.stringify([{ type: 'Pods', pods: { metricName: 'hits', targetAverageValue: '1' } }]);
+    expect(await generationAfter({ metadata: { annotations: { [`${prefix}metrics`]: metrics } } })).toBe(3);
   });
 
   test('keeps its v2 metrics when a v1 client updates the status', async () => {

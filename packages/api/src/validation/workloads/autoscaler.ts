@@ -32,9 +32,7 @@ export function* validateHorizontalPodAutoscaler(
   old?: HorizontalPodAutoscaler,
 ): FieldErrors {
   const { minReplicas, maxReplicas, behavior } = spec;
-  if (minReplicas !== undefined && minReplicas < 1) {
-    yield fieldInvalid('spec.minReplicas', minReplicas, 'must be greater than or equal to 1');
-  }
+  yield* validateNonNegative(minReplicas, 'spec.minReplicas');
   if (maxReplicas < 1) yield fieldInvalid('spec.maxReplicas', maxReplicas, 'must be greater than 0');
   if (minReplicas !== undefined && maxReplicas < minReplicas) {
     yield fieldInvalid('spec.maxReplicas', maxReplicas, 'must be greater than or equal to `minReplicas`');

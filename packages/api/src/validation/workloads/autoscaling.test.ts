@@ -48,6 +48,11 @@ describe('horizontal pod autoscalers', () => {
 
   test.each([
     [{ maxReplicas: 0, minReplicas: 1 }, 'spec.maxReplicas: Invalid value: 0: must be greater than 0'],
+    [{ minReplicas: -1 }, 'spec.minReplicas: Invalid value: -1: must be greater than or equal to 0'],
+    [
+      { minReplicas: 0 },
+      'spec.metrics: Forbidden: must specify at least one Object or External metric to support scaling to zero replicas',
+    ],
     [{ minReplicas: 5 }, 'spec.maxReplicas: Invalid value: 3: must be greater than or equal to `minReplicas`'],
     [{ scaleTargetRef: { ...scaleTargetRef, name: '' } }, 'spec.scaleTargetRef.name: Required value'],
     [

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diagnose, findingsAbout, readSnapshot, type ReadOptions } from './index.ts';
+import { diagnose, examine, findingsAbout, readSnapshot, type ReadOptions } from './index.ts';
 
 const nowMs = Date.parse('2026-01-01T01:00:00Z');
 const creationTimestamp = '2026-01-01T00:00:00Z';
@@ -36,15 +36,14 @@ test('a workload that its autoscaler has scaled to zero is only a note, whose re
   const template = { metadata: { labels }, spec: { containers: [] } };
   const deployments = [object('web', { spec: { replicas: 0, selector: { matchLabels: labels }, template } })];
   const services = [object('web', { spec: { selector: labels } })];
-  const findingsWith = async (status: string) => {
+  const reportWith = async (status: string) => {
     const spec = { scaleTargetRef: { kind: 'Deployment', name: 'web' }, minReplicas: 0, maxReplicas: 3 };
     const autoscaler = object('web', { spec, status: { conditions: [{ type: 'ScaledToZero', status }] } });
-    return diagnose(await read({ deployments, services, horizontalpodautoscalers: [autoscaler] }));
+    return examine(await read({ deployments, services, horizontalpodautoscalers: [autoscaler] }));
   };
-  const findings = await findingsWith('True');
-  expect([...new Set(findings.map(({ level }) => level))]).toEqual(['note']);
-  for (const { repair } of findings) expect(repair).toContain('/spec/minReplicas');
-  expect((await findingsWith('False'))[0]?.repair).toContain('--replicas=1');
+  const note = { repair: expect.stringContaining('/spec/minReplicas') };
+  expect(await reportWith('True')).toMatchObject({ findings: [], notes: [note, note] });
+  expect((await reportWith('False')).findings[0]?.repair).toContain('--replicas=1');
 });
 
 test('the values of a Secret are in neither the snapshot nor the findings', async () => {

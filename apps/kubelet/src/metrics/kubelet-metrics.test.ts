@@ -19,7 +19,7 @@ test('the work of the kubelet has upstream’s names', async () => {
   metrics.podStarted(2);
   metrics.podSynced('create', 0.1);
   metrics.runtimeOperation('start_container', 0.1, true);
-  metrics.volumeMounted('empty-dir', 0.1, false);
+  metrics.volumeMounted('empty-dir', 0.1, false, 3);
   metrics.podEvicted('memory.available');
   metrics.imageRemoved('age');
   expect(await counts(registry)).toEqual([
@@ -31,6 +31,7 @@ test('the work of the kubelet has upstream’s names', async () => {
     'kubelet_runtime_operations_errors_total{operation_type="start_container"} 1',
     'kubelet_runtime_operations_duration_seconds_count{operation_type="start_container"} 1',
     'storage_operation_duration_seconds_count{volume_plugin="kubernetes.io/empty-dir",operation_name="volume_mount",status="success",migrated="false"} 1',
+    'volume_operation_total_seconds_count{plugin_name="kubernetes.io/empty-dir",operation_name="overall_volume_mount"} 1',
     'kubelet_evictions{eviction_signal="memory.available"} 1',
     'kubelet_image_garbage_collected_total{reason="age"} 1',
   ]);

@@ -25,6 +25,7 @@ export class KubeletMetrics {
   readonly #operationErrors: Counter<'operation_type'>;
   readonly #operationDuration: Histogram<'operation_type'>;
   readonly #storage: Histogram<'volume_plugin' | 'operation_name' | 'status' | 'migrated'>;
+  readonly #volumeTotal: Histogram<'plugin_name' | 'operation_name'>;
   readonly #csiCalls: Histogram<'driver_name' | 'method_name' | 'grpc_status_code' | 'migrated'>;
   readonly #evictions: Counter<'eviction_signal'>;
   readonly #removedImages: Counter<'reason'>;
@@ -72,6 +73,11 @@ export class KubeletMetrics {
       labelNames: ['volume_plugin', 'operation_name', 'status', 'migrated'],
       buckets: storageBuckets,
     });
+    this.#volumeTotal = new Histogram({
+      ...common('volume_operation_total_seconds', 'Seconds from the first attempt to mount a volume to its success'),
+      labelNames: ['plugin_name', 'operation_name'],
+      buckets: storageBuckets,
+    });
     this.#csiCalls = new Histogram({
       ...common('csi_operations_seconds', 'Duration in seconds of calls to CSI drivers by gRPC status code'),
       labelNames: ['driver_name', 'method_name', 'grpc_status_code', 'migrated'],
@@ -116,7 +122,7 @@ export class KubeletMetrics {
    * Records an attempt to set up a volume.
    * @param kind the type of the volume, such as empty-dir
    */
-  volumeMounted(kind: string, seconds: number, hasFailed: boolean): void {
+  volumeMounted(kind: string, seconds: number, hasFailed: boolean, totalSeconds?: number): void {
     const status = hasFailed ? 'fail-unknown' : 'success';
     const labels = {
       volume_plugin: `kubernetes.io/${kind}`,
@@ -125,6 +131,9 @@ export class KubeletMetrics {
       migrated: 'false',
     };
     this.#storage.observe(labels, seconds);
+    if (totalSeconds === undefined) return;
+    const total = { plugin_name: labels.volume_plugin, operation_name: 'overall_volume_mount' };
+    this.#volumeTotal.observe(total, totalSeconds);
   }
 
   csiCalled(driver: string, method: string, status: string, seconds: number): void {

@@ -52,6 +52,21 @@ test('a change replaces the whole directory, so old files disappear', async () =
   expect((await readdir(dir)).length).toBe(3);
 });
 
+test('the total time of a mount is reported once, and includes its failed attempts', async () => {
+  const attempts: { seconds: number; total: number | undefined }[] = [];
+  const manager = new VolumeManager(dir, (_kind, seconds, _hasFailed, total) => attempts.push({ seconds, total }));
+  const path = join(dir, 'late');
+  const spec = { containers: [], volumes: [{ name: 'v', hostPath: { path, type: 'Directory' } }] };
+  const setUp = () => manager.setUp({ ...pod, spec }, {} as never, {} as never);
+  await expect(setUp()).rejects.toThrow('MountVolume.SetUp failed');
+  await mkdir(path);
+  await setUp();
+  await setUp();
+  const [failed, first, repeated] = attempts;
+  expect([failed?.total, repeated?.total]).toEqual([undefined, undefined]);
+  expect(first?.total).toBeGreaterThan(failed!.seconds + first!.seconds);
+});
+
 test('writing the same files again changes nothing', async () => {
   const payload = new Map([['a', file('1')]]);
   await writeVolumeFiles(dir, payload, undefined);

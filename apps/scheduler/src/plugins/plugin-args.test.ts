@@ -239,19 +239,20 @@ describe('VolumeBinding', () => {
   const pod = { name: 'p', spec: { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] } };
   const metadata = { name: 'disks' };
   const storageClassName = metadata.name;
+  const accessModes = ['ReadWriteOnce'];
   const withClaim: VolumeStorage = {
     ...emptyVolumeStorage.storage,
     claim: () => ({
       metadata: { name: 'data', namespace: 'default' },
-      spec: { storageClassName, resources: { requests: { storage: '1Gi' } } },
+      spec: { storageClassName, accessModes, resources: { requests: { storage: '1Gi' } } },
     }),
     storageClass: () => ({ metadata, provisioner: 'disks', volumeBindingMode: 'WaitForFirstConsumer' }),
   };
   const volumes = Object.entries(sizes).map(([name, storage]) => {
     const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [name] }];
     const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } };
-    const spec = { storageClassName, capacity: { storage }, nodeAffinity };
-    return { metadata: { name }, spec, status: { phase: 'Available' } };
+    const spec = { storageClassName, accessModes, capacity: { storage }, nodeAffinity };
+    return { metadata: { name }, spec };
   });
   const storages: Record<string, VolumeStorage> = {
     volume: { ...withClaim, volumesOf: () => volumes },

@@ -1,8 +1,7 @@
 import type { Deployment, HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition } from '@wherry/api';
-import { getCondition, hasScaledToZero } from '@wherry/api/pod-logic';
-import type { KubeObject } from '@wherry/apimachinery';
+import { getCondition } from '@wherry/api/pod-logic';
 import type { ClusterView } from '../cluster-view.ts';
-import { faultOf, noteOn, symptomOf, type Fault, type Observation } from '../finding.ts';
+import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
 import { editCommands, kubectl, note, replaceCommand } from '../repairs/commands.ts';
 import { addResourcesCommands } from '../repairs/resources.ts';
 import { namesOf, sentence, similarName, suggestion, titleOf } from '../wording.ts';
@@ -24,17 +23,6 @@ export function* checkAutoscalers(view: ClusterView): Iterable<Observation> {
     yield* checkMetrics(view, autoscaler);
     yield* checkMaximum(autoscaler);
   }
-}
-
-/** Returns a note on `about` if an autoscaler has scaled the workload to zero. It would undo a `kubectl scale`. */
-export function autoscaledToZeroNote(view: ClusterView, workload: KubeObject, about = workload): Fault | undefined {
-  const autoscaler = view.list('HorizontalPodAutoscaler', workload.metadata.namespace).find((one) => {
-    const { kind, name } = one.spec.scaleTargetRef;
-    return kind === workload.kind && name === workload.metadata.name && hasScaledToZero(one);
-  });
-  if (autoscaler === undefined) return undefined;
-  const text = `has no pods until the metrics of ${titleOf(autoscaler)} rise`;
-  return noteOn(about, 'ScaledToZero', text, replaceCommand(autoscaler, '/spec/minReplicas', 1));
 }
 
 function missingTarget(autoscaler: HorizontalPodAutoscaler, names: readonly string[]): Fault {

@@ -3,11 +3,11 @@ import { isIdleLoadBalancer } from '@wherry/api/load-balancer-add-on';
 import { matchesEqualitySelector, type KubeObject } from '@wherry/apimachinery';
 import { workloadKinds, type ClusterView } from '../cluster-view.ts';
 import { noteOn, type Fault } from '../finding.ts';
+import { autoscaledToZeroNote } from '../repairs/autoscaled-to-zero.ts';
 import { commandOn, createCommand, editCommands, note, replaceCommand } from '../repairs/commands.ts';
 import { jsonPatchPodsCommands, podSpecOf } from '../repairs/pod-templates.ts';
 import { mergeArguments, recreateCommands } from '../repairs/recreate.ts';
 import { listNames, namesOf } from '../wording.ts';
-import { autoscaledToZeroNote } from './autoscalers.ts';
 import { excludeNodes } from './node-rules.ts';
 
 /** Notes the settings of workloads that may be intended, but often explain a surprise. */

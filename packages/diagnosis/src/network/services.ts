@@ -5,11 +5,11 @@ import { formatLabels, matchesEqualitySelector, type KubeObject, type Labels } f
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, noteOn, symptomOf, type Explanation, type Fault, type Observation } from '../finding.ts';
+import { autoscaledToZeroNote } from '../repairs/autoscaled-to-zero.ts';
 import { failuresIn, logOf } from '../logs.ts';
 import { commandOn, editCommands, note, replaceCommand, replacePortCommand } from '../repairs/commands.ts';
 import { allContainers, editPodsCommands } from '../repairs/pod-templates.ts';
 import { countOf, listNames, sentence, similarName, titleOf } from '../wording.ts';
-import { autoscaledToZeroNote } from './autoscalers.ts';
 import { listeningPorts } from './stock-servers.ts';
 
 /** Cloud providers take a few minutes for a load balancer. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diagnose, findingsAbout, readSnapshot, type ReadOptions } from './index.ts';
+import { diagnose, examine, findingsAbout, readSnapshot, type ReadOptions } from './index.ts';
 
 const nowMs = Date.parse('2026-01-01T01:00:00Z');
 const creationTimestamp = '2026-01-01T00:00:00Z';
@@ -29,6 +29,21 @@ test('a Service without an address gets the reason that another load balancer ha
   const event = { involvedObject, type: 'Warning', reason: 'AllocationFailed', message: 'no available IPs' };
   const findings = diagnose(await read({ services, events: [object('web.1', event)] }));
   expect(findings.map(({ cause }) => cause)).toContain('Service web has no external address: no available IPs.');
+});
+
+test('a workload that its autoscaler has scaled to zero is only a note, whose repair changes the autoscaler', async () => {
+  const labels = { app: 'web' };
+  const template = { metadata: { labels }, spec: { containers: [] } };
+  const deployments = [object('web', { spec: { replicas: 0, selector: { matchLabels: labels }, template } })];
+  const services = [object('web', { spec: { selector: labels } })];
+  const reportWith = async (status: string) => {
+    const spec = { scaleTargetRef: { kind: 'Deployment', name: 'web' }, minReplicas: 0, maxReplicas: 3 };
+    const autoscaler = object('web', { spec, status: { conditions: [{ type: 'ScaledToZero', status }] } });
+    return examine(await read({ deployments, services, horizontalpodautoscalers: [autoscaler] }));
+  };
+  const note = { repair: expect.stringContaining('/spec/minReplicas') };
+  expect(await reportWith('True')).toMatchObject({ findings: [], notes: [note, note] });
+  expect((await reportWith('False')).findings[0]?.repair).toContain('--replicas=1');
 });
 
 test('the values of a Secret are in neither the snapshot nor the findings', async () => {

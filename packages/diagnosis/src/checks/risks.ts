@@ -3,6 +3,7 @@ import { isIdleLoadBalancer } from '@wherry/api/load-balancer-add-on';
 import { matchesEqualitySelector, type KubeObject } from '@wherry/apimachinery';
 import { workloadKinds, type ClusterView } from '../cluster-view.ts';
 import { noteOn, type Fault } from '../finding.ts';
+import { autoscaledToZeroNote } from '../repairs/autoscaled-to-zero.ts';
 import { commandOn, createCommand, editCommands, note, replaceCommand } from '../repairs/commands.ts';
 import { jsonPatchPodsCommands, podSpecOf } from '../repairs/pod-templates.ts';
 import { mergeArguments, recreateCommands } from '../repairs/recreate.ts';
@@ -15,12 +16,13 @@ export function* checkRisks(view: ClusterView): Iterable<Fault> {
     if (!workloadKinds.has(workload.kind ?? '') || view.topOf(workload) !== workload) continue;
     const { replicas = 1, suspend, strategy } = (workload as Deployment & Job).spec;
     if (replicas === 0 && !isIdleLoadBalancer(workload as Deployment))
-      yield noteOn(
-        workload,
-        'ScaledToZero',
-        'runs no pods, because it has 0 replicas',
-        commandOn('scale', workload, '--replicas=1'),
-      );
+      yield autoscaledToZeroNote(view, workload) ??
+        noteOn(
+          workload,
+          'ScaledToZero',
+          'runs no pods, because it has 0 replicas',
+          commandOn('scale', workload, '--replicas=1'),
+        );
     if (suspend)
       yield noteOn(
         workload,

@@ -5,6 +5,7 @@ import { formatLabels, matchesEqualitySelector, type KubeObject, type Labels } f
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, noteOn, symptomOf, type Explanation, type Fault, type Observation } from '../finding.ts';
+import { autoscaledToZeroNote } from '../repairs/autoscaled-to-zero.ts';
 import { failuresIn, logOf } from '../logs.ts';
 import { commandOn, editCommands, note, replaceCommand, replacePortCommand } from '../repairs/commands.ts';
 import { allContainers, editPodsCommands } from '../repairs/pod-templates.ts';
@@ -120,12 +121,13 @@ function* explainNoPods(view: ClusterView, service: Service): Iterable<Observati
     .map(({ object }) => object);
   const [first] = selected;
   if (first !== undefined && selected.every((one) => (one as Deployment).spec.replicas === 0)) {
-    yield faultOf(service, {
-      reason: 'ScaledToZero',
-      cause: `${titleOf(service)} has no endpoints, because ${titleOf(first)} is scaled to 0 replicas.`,
-      evidence: [`The selector is ${formatLabels(selector)}.`],
-      repair: commandOn('scale', first, '--replicas=1'),
-    });
+    yield autoscaledToZeroNote(view, first, service) ??
+      faultOf(service, {
+        reason: 'ScaledToZero',
+        cause: `${titleOf(service)} has no endpoints, because ${titleOf(first)} is scaled to 0 replicas.`,
+        evidence: [`The selector is ${formatLabels(selector)}.`],
+        repair: commandOn('scale', first, '--replicas=1'),
+      });
   }
   if (first !== undefined) return yield* selected.map((workload) => symptomOf(service, workload));
   const pods = view.list('Pod', namespace).filter((pod) => isPodActive(pod) && view.ownerOf(pod) === undefined);

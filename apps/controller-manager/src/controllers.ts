@@ -95,7 +95,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
     deploymentController(options.concurrentDeploymentSyncs),
     addOnRedundancyController(),
     addOnStartController(),
-    disruptionController(),
+    disruptionController(options.concurrentDisruptionSyncs),
     horizontalPodAutoscaler(options),
     jobController(options.concurrentJobSyncs),
     cronJobController(options.concurrentCronJobSyncs),

@@ -119,6 +119,7 @@ export const flags = {
   concurrentDaemonsetSyncs: integerFlag('Number of DaemonSets to sync concurrently', 2, { min: 1 }),
   concurrentReplicasetSyncs: integerFlag('Number of ReplicaSets to sync concurrently', 5, { min: 1 }),
   concurrentRcSyncs: integerFlag('Number of ReplicationControllers to sync concurrently', 5, { min: 1 }),
+  concurrentDisruptionSyncs: integerFlag('Number of PodDisruptionBudgets to sync concurrently', 1, { min: 1 }),
   concurrentJobSyncs: integerFlag('Number of Jobs to sync concurrently', 5, { min: 1 }),
   concurrentCronJobSyncs: integerFlag('Number of CronJobs to sync concurrently', 5, { min: 1 }),
   concurrentTtlAfterFinishedSyncs: integerFlag(

@@ -66,7 +66,8 @@ export interface VolumeImage {
   readonly path: string | undefined;
 }
 
-export type VolumeObserver = (kind: string, seconds: number, hasFailed: boolean) => void;
+/** `totalSeconds` is given for the first success of a volume, and includes all attempts and waits before it. */
+export type VolumeObserver = (kind: string, seconds: number, hasFailed: boolean, totalSeconds?: number) => void;
 
 /** A volume of a pod that has been set up. */
 export interface ReadyVolume {
@@ -88,6 +89,8 @@ export class VolumeManager {
   readonly #plugins: readonly VolumePlugin[];
   /** The volumes of each pod, by uid and by name of the volume. */
   readonly #pods = new Map<string, Map<string, ReadyVolume>>();
+  /** The time of the first call of `setUp`, for each value of `#pods`. */
+  readonly #firstAttemptsMs = new WeakMap<object, number>();
 
   /** @param mounted called after each attempt to set up a volume */
   constructor(
@@ -126,6 +129,8 @@ export class VolumeManager {
     const { uid = '' } = pod.metadata;
     const ready = this.#pods.get(uid) ?? new Map<string, ReadyVolume>();
     this.#pods.set(uid, ready);
+    const firstAttemptMs = this.#firstAttemptsMs.get(ready) ?? performance.now();
+    this.#firstAttemptsMs.set(ready, firstAttemptMs);
     const inputs = {
       pod,
       objects,
@@ -141,8 +146,12 @@ export class VolumeManager {
         // Image volumes are mounted separately, because their images must first be pulled.
         if (volume.image) return;
         const beganMs = performance.now();
-        const observe = (hasFailed: boolean): void =>
-          this.#mounted(this.pluginName(pod, volume), (performance.now() - beganMs) / 1000, hasFailed);
+        const isNew = !ready.has(volume.name);
+        const observe = (hasFailed: boolean): void => {
+          const nowMs = performance.now();
+          const totalSeconds = isNew && !hasFailed ? (nowMs - firstAttemptMs) / 1000 : undefined;
+          this.#mounted(this.pluginName(pod, volume), (nowMs - beganMs) / 1000, hasFailed, totalSeconds);
+        };
         try {
           ready.set(volume.name, await this.#setUpVolume(inputs, volume, claimedVolume(pod, volume, objects)));
           observe(false);

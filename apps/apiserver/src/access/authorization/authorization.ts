@@ -1,4 +1,4 @@
-import type { PersistentVolume, Pod, Role, RoleBinding, VolumeAttachment } from '@wherry/api';
+import type { PersistentVolume, Pod, PodCertificateRequest, Role, RoleBinding, VolumeAttachment } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { maxKeptFactor, type CacheObserver } from '../../cache/watch-cache.ts';
 import type { Served } from '../../registry/served.ts';
@@ -71,6 +71,12 @@ function nodeAuthorizer(served: ReadonlyMap<string, Served>): NodeAuthorizer {
     'storage.k8s.io/v1/volumeattachments',
     () => graph.clearAttachments(),
     (key, attachment) => graph.setAttachment(key, attachment),
+  );
+  follow<PodCertificateRequest>(
+    served,
+    'certificates.k8s.io/v1/podcertificaterequests',
+    () => graph.clearCertificateRequests(),
+    (key, request) => graph.setCertificateRequest(key, request),
   );
   return new NodeAuthorizer(graph, nodeRules);
 }

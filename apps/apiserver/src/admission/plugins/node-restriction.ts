@@ -16,6 +16,7 @@ import { namesReferencedByPod } from '../../access/authorization/node/pod-refere
 import { groupResource } from '../../registry/object-meta.ts';
 import { findCachedObject, type Registry } from '../../registry/registry.ts';
 import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from '../plugin.ts';
+import { podCertificateRefusal } from './pod-certificate-restriction.ts';
 import { bootstrapTokenRefusal, wireguardClaimRefusal } from './wireguard-restriction.ts';
 
 const mirror = 'kubernetes.io/config.mirror';
@@ -54,6 +55,7 @@ const rules: Readonly<Record<string, (request: NodeRequest) => void | Promise<vo
   'coordination.k8s.io/leases': admitLease,
   'storage.k8s.io/csinodes': admitCsiNode,
   'certificates.k8s.io/certificatesigningrequests': admitSigningRequest,
+  'certificates.k8s.io/podcertificaterequests': admitPodCertificateRequest,
   'resource.k8s.io/resourceslices': admitSlice,
 };
 
@@ -275,6 +277,12 @@ async function admitSigningRequest({ operation, subresource, node, refuse, ...re
     refuse(`unable to parse csr: ${error instanceof Error ? error.message : String(error)}`);
   }
   if (commonName !== `system:node:${node}`) refuse(`can only create a node CSR with CN=system:node:${node}`);
+}
+
+async function admitPodCertificateRequest({ node, registry, refuse, ...request }: NodeRequest): Promise<void> {
+  if (request.operation !== 'CREATE') refuse(`unexpected operation ${request.operation}`);
+  const refusal = await podCertificateRefusal(request, node, registry);
+  if (refusal !== undefined) refuse(refusal);
 }
 
 function quote(text: string): string {

@@ -20,6 +20,7 @@ export function defaultClusterRoleBindings(): ClusterRoleBinding[] {
     bind('system:kube-scheduler', userSubject('system:kube-scheduler')),
     bind('system:volume-scheduler', userSubject('system:kube-scheduler')),
     bind('system:service-account-issuer-discovery', groupSubject('system:serviceaccounts')),
+    bind('system:cluster-trust-bundle-discovery', groupSubject('system:serviceaccounts')),
     // Has no subjects, because the Node authorizer authorizes kubelets.
     bind('system:node'),
     ...Object.keys(controllerRules).map((name) => bind(`${prefix}${name}`, serviceAccountSubject('kube-system', name))),

@@ -98,6 +98,9 @@ function componentRoles(): ClusterRole[] {
         '/.well-known/openid-configuration /.well-known/openid-configuration/ /openid/v1/jwks /openid/v1/jwks/',
       ),
     ]),
+    role('system:cluster-trust-bundle-discovery', [
+      allowResources(readVerbs, 'certificates.k8s.io', 'clustertrustbundles'),
+    ]),
     role('system:node-proxier', [
       allowResources('list watch', 'core', 'services endpoints'),
       allowResources(readVerbs, 'core', 'nodes'),

@@ -133,6 +133,11 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
     managePods,
     writeEvents,
   ],
+  'kube-apiserver-serving-clustertrustbundle-publisher': [
+    allowResources('attest', certificates, 'signers', 'kubernetes.io/kube-apiserver-serving'),
+    allowResources('create update delete list watch', certificates, 'clustertrustbundles'),
+    writeEvents,
+  ],
   'legacy-service-account-token-cleaner': [
     allowResources('get', 'core', 'configmaps', 'kube-apiserver-legacy-service-account-token-tracking'),
     allowResources('delete patch', 'core', 'secrets'),
@@ -166,6 +171,7 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
     allowResources(readVerbs, 'core', 'nodes'),
     allowResources('patch', 'core', 'pods/status'),
   ],
+  podcertificaterequestcleaner: [allowResources('get list watch delete', certificates, 'podcertificaterequests')],
   'pv-protection-controller': [allowResources('get list watch update', 'core', 'persistentvolumes'), writeEvents],
   'pvc-protection-controller': [
     allowResources('get list watch update', 'core', 'persistentvolumeclaims'),

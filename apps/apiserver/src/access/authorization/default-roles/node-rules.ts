@@ -30,5 +30,7 @@ export const nodeRules: readonly PolicyRule[] = [
   allowResources(readVerbs, 'node.k8s.io', 'runtimeclasses'),
   allowResources('get', 'resource.k8s.io', 'resourceclaims'),
   allowResources('deletecollection', 'resource.k8s.io', 'resourceslices'),
+  allowResources(readVerbs, 'certificates.k8s.io', 'clustertrustbundles'),
   allowResources('get', 'core', 'serviceaccounts'),
+  allowResources('create get list watch', 'certificates.k8s.io', 'podcertificaterequests'),
 ];

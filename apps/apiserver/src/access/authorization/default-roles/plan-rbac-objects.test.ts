@@ -39,8 +39,8 @@ function show({ plural, key, object }: RbacObjectWrite): string {
   return lines.join('\n');
 }
 
-// Compared by hand with upstream's bootstrappolicy/testdata. Rows of kinds that 1.36 does not serve by default
-// (podgroups, podcertificaterequests, clustertrustbundles, storageversions, devicetaintrules) are left out.
+// Compared by hand with upstream's bootstrappolicy/testdata. Rows of kinds that 1.37 does not serve by default
+// (podgroups, storageversions, devicetaintrules) are left out.
 test('the default roles and bindings equal upstream’s', async () => {
   await expect(`${all.map(show).join('\n\n')}\n`).toMatchFileSnapshot('testdata/default-policy.txt');
 });

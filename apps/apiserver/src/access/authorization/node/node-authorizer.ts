@@ -59,6 +59,8 @@ export class NodeAuthorizer implements Authorizer {
         return this.#get(node, asked);
       case '/serviceaccounts':
         return this.#serviceAccount(node, asked);
+      case 'certificates.k8s.io/podcertificaterequests':
+        return this.#certificateRequests(node, asked);
       case 'coordination.k8s.io/leases':
         return ownLease(node, asked);
       case 'storage.k8s.io/csinodes':
@@ -112,6 +114,17 @@ export class NodeAuthorizer implements Authorizer {
       return refuse('can only create tokens for individual service accounts');
     if (asked.subresource !== 'token') return refuse('can only create token subresource of serviceaccount');
     return this.#related(node, asked);
+  }
+
+  #certificateRequests(node: string, asked: AuthorizationAttributes): AuthorizationDecision {
+    const { verb, subresource } = asked;
+    if (subresource !== '') return refuse('nodes may not access the status subresource of PodCertificateRequests');
+    // The admission plugin NodeRestriction compares a new request with its pod.
+    if (verb === 'create') return allowedWithoutReason;
+    if (verb === 'get') return this.#related(node, asked);
+    if (!readVerbs.has(verb)) return refuse(`nodes may not ${verb} podcertificaterequests`);
+    if (selects(asked, 'spec.nodeName', node)) return allowedWithoutReason;
+    return refuse('can only list/watch podcertificaterequests with nodeName field selector');
   }
 
   #pods(node: string, asked: AuthorizationAttributes): AuthorizationDecision {

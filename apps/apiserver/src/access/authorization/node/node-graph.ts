@@ -4,6 +4,7 @@ import {
   volumeTaskPath,
   type PersistentVolume,
   type Pod,
+  type PodCertificateRequest,
   type VolumeAttachment,
   type VolumeMove,
 } from '@wherry/api';
@@ -21,8 +22,8 @@ interface BoundVolume {
 }
 
 /**
- * An index of the objects that the pods of each node use. It is updated with every change of a Pod, PersistentVolume or
- * VolumeAttachment.
+ * An index of the objects that the pods of each node use. It is updated with every change of a Pod, PersistentVolume,
+ * VolumeAttachment or PodCertificateRequest.
  */
 export class NodeGraph {
   /** The node and the references of each pod, as JSON. One string costs the garbage collector less than a list. */
@@ -32,6 +33,8 @@ export class NodeGraph {
   readonly #volumes = new Map<string, BoundVolume>();
   readonly #volumesOfSecret = new Map<string, Set<string>>();
   readonly #attachments = new Map<string, string>();
+  /** The node of each PodCertificateRequest, by `namespace/name`. */
+  readonly #certificateRequests = new Map<string, string>();
   #podBytes = 0;
 
   /** Estimated memory of the references of all pods. */
@@ -77,6 +80,11 @@ export class NodeGraph {
     else this.#attachments.set(name, node);
   }
 
+  setCertificateRequest(key: string, request: PodCertificateRequest | undefined): void {
+    if (request === undefined) this.#certificateRequests.delete(key);
+    else this.#certificateRequests.set(key, request.spec.nodeName);
+  }
+
   clearPods(): void {
     this.#pods.clear();
     this.#byNode.clear();
@@ -92,9 +100,14 @@ export class NodeGraph {
     this.#attachments.clear();
   }
 
+  clearCertificateRequests(): void {
+    this.#certificateRequests.clear();
+  }
+
   /** Returns true if a pod on the node uses the object, directly or through a volume. */
   relates(node: string, resource: string, namespace: string, name: string): boolean {
     if (resource === 'volumeattachments') return this.#attachments.get(name) === node;
+    if (resource === 'podcertificaterequests') return this.#certificateRequests.get(`${namespace}/${name}`) === node;
     if (resource === 'persistentvolumes' && this.#hasCopy(node, name)) return true;
     const references = this.#byNode.get(node);
     if (references === undefined) return false;

@@ -81,7 +81,9 @@ export const flags = {
     'Do not detach a volume from an unhealthy node that has not unmounted it within 6 minutes; the node then needs the taint node.kubernetes.io/out-of-service',
     false,
   ),
-  rootCaFile: stringFlag('CA certificate to publish in every namespace, in the ConfigMap kube-root-ca.crt (PEM)'),
+  rootCaFile: stringFlag(
+    'CA certificate to publish in the ConfigMaps kube-root-ca.crt and in a ClusterTrustBundle (PEM)',
+  ),
   serviceAccountPrivateKeyFile: stringFlag(
     'Private key for signing service account tokens that are kept in Secrets (PEM)',
   ),

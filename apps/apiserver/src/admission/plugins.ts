@@ -1,4 +1,10 @@
-import { certificateApproval, certificateSigning, certificateSubjectRestriction } from './plugins/certificates.ts';
+import {
+  certificateApproval,
+  certificateSigning,
+  certificateSubjectRestriction,
+  clusterTrustBundleAttest,
+  podCertificateSigning,
+} from './plugins/certificates.ts';
 import { customResourceDefinitionPreparation } from './plugins/custom-resource-definitions.ts';
 import { admissionExpressionValidation } from './dynamic/admission-expression-validation.ts';
 import { mutatingAdmissionPolicy, validatingAdmissionPolicy } from './dynamic/policies/plugins.ts';
@@ -40,6 +46,8 @@ const admissionPlugins: readonly AdmissionPlugin[] = [
   runtimeClass,
   certificateApproval,
   certificateSigning,
+  podCertificateSigning,
+  clusterTrustBundleAttest,
   certificateSubjectRestriction,
   defaultIngressClass,
   denyServiceExternalIps,

@@ -60,6 +60,8 @@ export interface Strategy {
   prepareForCreate?(object: KubeObject, now: Date, user: User): void;
   /** Checks a new object asynchronously, such as the signature of a certificate request. */
   checkNew?(object: KubeObject, findNamespace: () => Promise<KubeObject | undefined>): Promise<FieldError[]>;
+  /** Like `checkNew`, for an otherwise valid update of the object or its status. */
+  checkUpdate?(object: KubeObject, old: KubeObject, now: Date): Promise<FieldError[]>;
   prepareForUpdate?(object: KubeObject, old: KubeObject, now: Date): void;
   prepareForStatusUpdate?(object: KubeObject, old: KubeObject, now: Date): void;
   /** The grace period in seconds; 0 deletes at once. Absent for kinds without graceful deletion. */

@@ -5,7 +5,7 @@ import type { WritePriority } from '../storage/capacity/capacity.ts';
 const smallBytes = 16 * 1024;
 const systemNamespaces = new Set(['kube-system', 'kube-public', 'kube-node-lease']);
 /** Kinds whose new objects keep running components working: leader election, and renewed certificates. */
-const upkeepKinds = new Set(['Lease', 'CertificateSigningRequest']);
+const upkeepKinds = new Set(['Lease', 'CertificateSigningRequest', 'PodCertificateRequest']);
 
 export interface WriteFacts {
   /** The kind of a built-in resource or a custom resource. */

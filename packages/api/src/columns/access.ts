@@ -1,7 +1,9 @@
-import type { KubeObject } from '@wherry/apimachinery';
+import { formatLabels, type KubeObject } from '@wherry/apimachinery';
 import { humanDuration } from '@wherry/basics/duration';
 import type { Column } from '../resource.ts';
 import type { CertificateSigningRequest } from '../types/certificates.ts';
+import type { ClusterTrustBundle } from '../types/cluster-trust-bundle.ts';
+import type { PodCertificateRequest } from '../types/pod-certificate-request.ts';
 import type { RoleBinding, Subject } from '../types/rbac.ts';
 import { ageColumn, column, nameColumn, wideColumn } from './column.ts';
 
@@ -54,3 +56,20 @@ function formatCsrCondition({ status }: CertificateSigningRequest): string {
   if (status?.certificate) states.push('Issued');
   return states.join(',');
 }
+
+export const clusterTrustBundleColumns: readonly Column<ClusterTrustBundle>[] = [
+  nameColumn,
+  column('SignerName', 'Name of the signer.', ({ spec }) => spec.signerName || '<none>'),
+];
+
+export const podCertificateRequestColumns: readonly Column<PodCertificateRequest>[] = [
+  nameColumn,
+  column('PodName', 'Pod that gets the certificate.', ({ spec }) => spec.podName),
+  column('ServiceAccountName', 'Service account of the pod.', ({ spec }) => spec.serviceAccountName),
+  column('NodeName', 'Node of the pod.', ({ spec }) => spec.nodeName),
+  column('SignerName', 'Name of the signer.', ({ spec }) => spec.signerName),
+  column('State', 'Answer of the signer.', ({ status }) => status?.conditions?.[0]?.type ?? 'Pending'),
+  column('UnverifiedUserAnnotations', 'Values of the pod for the signer.', ({ spec }) =>
+    formatLabels(spec.unverifiedUserAnnotations),
+  ),
+];

@@ -13,6 +13,7 @@ import type {
 } from '../types/admission-webhooks.ts';
 import type { APIService } from '../types/apiregistration.ts';
 import type { FlowSchema, PriorityLevelConfiguration } from '../types/flowcontrol.ts';
+import type { PodCertificateRequest } from '../types/pod-certificate-request.ts';
 import type { RoleBinding } from '../types/rbac.ts';
 
 function defaultWebhook(webhook: ValidatingWebhook): void {
@@ -93,4 +94,8 @@ export function defaultRoleBinding({ roleRef, subjects }: Pick<RoleBinding, 'rol
 
 export function defaultApiService({ spec }: APIService): void {
   if (spec?.service !== undefined) spec.service.port ??= 443;
+}
+
+export function defaultPodCertificateRequest({ spec }: PodCertificateRequest): void {
+  spec.maxExpirationSeconds ??= 86400;
 }

@@ -1,4 +1,10 @@
-import { certificateSigningRequestColumns, roleBindingColumns, roleColumns } from '../columns/access.ts';
+import {
+  certificateSigningRequestColumns,
+  clusterTrustBundleColumns,
+  podCertificateRequestColumns,
+  roleBindingColumns,
+  roleColumns,
+} from '../columns/access.ts';
 import { SelfSubjectReview, TokenReview } from '../types/authentication.ts';
 import {
   LocalSubjectAccessReview,
@@ -91,6 +97,7 @@ export const clusterTrustBundles: Resource<ClusterTrustBundle> = defineResource<
   plural: 'clustertrustbundles',
   namespaced: false,
   schema: ClusterTrustBundle,
+  columns: clusterTrustBundleColumns,
   selectableFields: { ...clusterScopedSelectableFields, 'spec.signerName': ({ spec }) => spec.signerName ?? '' },
 });
 
@@ -99,6 +106,7 @@ export const podCertificateRequests: Resource<PodCertificateRequest> = defineRes
   kind: 'PodCertificateRequest',
   plural: 'podcertificaterequests',
   schema: PodCertificateRequest,
+  columns: podCertificateRequestColumns,
   subresources: ['status'],
   selectableFields: {
     ...namespacedSelectableFields,

@@ -1,7 +1,9 @@
-import type { CertificateSigningRequest } from '@wherry/api';
-import { deepEqual, forbidden, type StatusError } from '@wherry/apimachinery';
+import type { CertificateSigningRequest, ClusterTrustBundle, PodCertificateRequest } from '@wherry/api';
+import { deepEqual, fieldForbidden, forbidden, invalid, type StatusError } from '@wherry/apimachinery';
 import { resourceAttributes } from '../../access/authorization/authorizer.ts';
+import { groupResource } from '../../registry/object-meta.ts';
 import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from '../plugin.ts';
+import { changesOwnersAlone } from './privilege-escalation.ts';
 
 /** Requires the verb `approve` for the signer to approve or deny a CertificateSigningRequest. */
 export const certificateApproval: AdmissionPlugin = {
@@ -24,6 +26,35 @@ export const certificateSigning: AdmissionPlugin = {
     const same = (before.certificate ?? '') === (after.certificate ?? '');
     if (same && deepEqual(before.conditions ?? [], after.conditions ?? [])) return;
     await checkSigner(request, registry, 'sign');
+  },
+};
+
+/**
+ * Requires the verb `sign` for the signer to answer a PodCertificateRequest. Upstream checks this during validation, so
+ * the status code is 422.
+ */
+export const podCertificateSigning: AdmissionPlugin = {
+  name: 'PodCertificateSigning',
+  concerns: ['certificates.k8s.io/podcertificaterequests'],
+  async validate(request, registry) {
+    if (request.operation !== 'UPDATE' || request.subresource !== 'status') return;
+    const { spec, status } = request.old as PodCertificateRequest;
+    if (deepEqual(status, (request.object as PodCertificateRequest).status)) return;
+    if (await isAllowed(request, registry, 'sign', spec.signerName)) return;
+    const detail = `User ${JSON.stringify(request.user.name)} is not permitted to "sign" for signer ${JSON.stringify(spec.signerName)}`;
+    throw invalid(request.served.resource, request.name, [fieldForbidden('spec.signerName', detail)]);
+  },
+};
+
+/** Requires the verb `attest` for the signer to create or change one of its ClusterTrustBundles. */
+export const clusterTrustBundleAttest: AdmissionPlugin = {
+  name: 'ClusterTrustBundleAttest',
+  concerns: ['certificates.k8s.io/clustertrustbundles'],
+  async validate(request, registry) {
+    const signerName = (request.object as ClusterTrustBundle | undefined)?.spec.signerName;
+    if (!signerName || changesOwnersAlone(request)) return;
+    if (await isAllowed(request, registry, 'attest', signerName)) return;
+    throw refuseRequest(request, `user not permitted to attest for signerName ${JSON.stringify(signerName)}`);
   },
 };
 
@@ -57,24 +88,30 @@ function isSigningRequest({ served }: AdmissionRequest): boolean {
   return served.resource.group === 'certificates.k8s.io' && served.resource.plural === 'certificatesigningrequests';
 }
 
-/**
- * Checks the permission for the signer `example.com/name` or for all signers of its domain (`example.com/*`). Throws
- * 403.
- */
 async function checkSigner(
   request: AdmissionRequest,
-  { authorizer }: ServerRegistry,
+  registry: ServerRegistry,
   verb: 'approve' | 'sign',
 ): Promise<void> {
   const { signerName } = (request.old as CertificateSigningRequest).spec;
-  for (const name of [signerName, `${signerName.split('/', 1)[0]}/*`]) {
-    const attributes = resourceAttributes({ verb, group: 'certificates.k8s.io', resource: 'signers', name });
-    if ((await authorizer.authorize(request.user, attributes)).allowed) return;
-  }
+  if (await isAllowed(request, registry, verb, signerName)) return;
   throw refuseRequest(request, `user not permitted to ${verb} requests with signerName ${JSON.stringify(signerName)}`);
 }
 
-function refuseRequest({ name, object }: AdmissionRequest, why: string): StatusError {
-  const resource = { group: 'certificates.k8s.io', resource: 'certificatesigningrequests' };
-  return forbidden(resource, object?.metadata.name ?? name, why);
+/** Checks the permission for the signer `example.com/name` or for all signers of its domain (`example.com/*`). */
+async function isAllowed(
+  { user }: AdmissionRequest,
+  { authorizer }: ServerRegistry,
+  verb: 'approve' | 'attest' | 'sign',
+  signerName: string,
+): Promise<boolean> {
+  for (const name of [signerName, `${signerName.split('/', 1)[0]}/*`]) {
+    const attributes = resourceAttributes({ verb, group: 'certificates.k8s.io', resource: 'signers', name });
+    if ((await authorizer.authorize(user, attributes)).allowed) return true;
+  }
+  return false;
+}
+
+function refuseRequest({ served, name, object }: AdmissionRequest, why: string): StatusError {
+  return forbidden(groupResource(served), object?.metadata.name ?? name, why);
 }

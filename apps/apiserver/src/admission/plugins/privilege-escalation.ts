@@ -99,7 +99,7 @@ function aggregates(role: Role | ClusterRole | undefined): boolean {
  * Returns true if only owners, finalizers and similar metadata have changed. The garbage collector must be able to
  * change these fields.
  */
-function changesOwnersAlone({ object, old }: AdmissionRequest): boolean {
+export function changesOwnersAlone({ object, old }: AdmissionRequest): boolean {
   if (object === undefined || old === undefined) return false;
   return deepEqual(withoutOwners(object), withoutOwners(old));
 }

@@ -5,41 +5,20 @@ import {
   fieldInvalid,
   fieldNotSupported,
   fieldRequired,
-  fieldTooLong,
-  isDns1123Label,
-  isDns1123Subdomain,
   type FieldError,
 } from '@wherry/apimachinery';
+import { decodePem, type PemBlock } from '@wherry/basics/pem';
 import type { CertificateSigningRequest, CertificateSigningRequestCondition } from '../../types/certificates.ts';
 import { KeyUsage } from '../../types/enums.ts';
 import { validateMetadataUpdate } from '../metadata.ts';
 import type { FieldErrors } from '../rules.ts';
+import { validateSignerName } from '../signers.ts';
 import { errorsAddedByUpdate } from '../stored-errors.ts';
 import { repeatedIndexes } from '../lookups.ts';
-
-interface PemBlock {
-  readonly label: string;
-  readonly hasHeaders: boolean;
-}
-
-const pemBlockPattern = /-----BEGIN ([A-Z0-9 ]+)-----\r?\n([A-Za-z0-9+/=:,.\- \t\r\n]*?)-----END \1-----/g;
-
-/**
- * Finds the blocks of a PEM text (RFC 7468).
- * @returns undefined if there is none
- */
-function decodePem(text: string): PemBlock[] | undefined {
-  const blocks: PemBlock[] = [];
-  for (const [, label = '', body = ''] of text.matchAll(pemBlockPattern))
-    blocks.push({ label, hasHeaders: body.includes(':') });
-  return blocks.length === 0 ? undefined : blocks;
-}
 
 const approvalConditions = ['Approved', 'Denied'];
 /** Conditions whose status can only be True. If they do not apply, they are absent. */
 const permanentConditions = [...approvalConditions, 'Failed'];
-const maxSignerDomainLength = 253;
-const maxSignerNameLength = 571;
 
 /** The fields of the status that an update through a subresource may change. */
 interface AllowedStatusChanges {
@@ -49,7 +28,7 @@ interface AllowedStatusChanges {
 
 export function* validateCertificateSigningRequest(object: CertificateSigningRequest): FieldErrors {
   const { spec } = object;
-  if (decodePem(atob(spec.request))?.[0]?.label !== 'CERTIFICATE REQUEST') {
+  if (pemBlocksOf(spec.request)[0]?.label !== 'CERTIFICATE REQUEST') {
     yield fieldInvalid('spec.request', spec.request, 'PEM block type must be CERTIFICATE REQUEST');
   }
   const requestedUsages = spec.usages ?? [];
@@ -61,7 +40,7 @@ export function* validateCertificateSigningRequest(object: CertificateSigningReq
   for (const [index, usage] of requestedUsages.entries()) {
     if (repeated.has(index)) yield fieldDuplicate(`spec.usages[${index}]`, usage);
   }
-  yield* validateSignerName(spec.signerName, 'spec.signerName');
+  yield* validateCsrSignerName(spec.signerName, 'spec.signerName');
   if (spec.expirationSeconds !== undefined && spec.expirationSeconds < 600) {
     const detail = 'may not specify a duration less than 600 seconds (10 minutes)';
     yield fieldInvalid('spec.expirationSeconds', spec.expirationSeconds, detail);
@@ -87,47 +66,22 @@ function* validateCsrConditions(list: readonly CertificateSigningRequestConditio
   }
 }
 
-/** Validates a signer name such as `example.com/signer-name`. The domain must have at least two segments. */
-function* validateSignerName(name: string, field: string): FieldErrors {
-  if (name === '') {
-    yield fieldRequired(field, 'signerName must be provided');
-    return;
-  }
-  if (name === 'kubernetes.io/legacy-unknown') {
-    yield fieldInvalid(field, name, 'the legacy signerName is not allowed via this API version');
-    return;
-  }
-  const [domain = '', path = '', ...more] = name.split('/');
-  if (more.length > 0 || !name.includes('/')) {
-    const detail = "must be a fully qualified domain and path of the form 'example.com/signer-name'";
-    yield fieldInvalid(field, name, detail);
-    return;
-  }
-  if (domain.length > maxSignerDomainLength) yield fieldTooLong(field, maxSignerDomainLength);
-  yield* validateDomainLabels(domain, isDns1123Label, field);
-  if (!domain.includes('.')) {
-    yield fieldInvalid(field, domain, 'should be a domain with at least two segments separated by dots');
-  }
-  yield* validateDomainLabels(path, isDns1123Subdomain, field);
-  if (name.length > maxSignerNameLength) yield fieldTooLong(field, maxSignerNameLength);
+function validateCsrSignerName(name: string, field: string): FieldErrors {
+  if (name === '') return [fieldRequired(field, 'signerName must be provided')];
+  if (name === 'kubernetes.io/legacy-unknown')
+    return [fieldInvalid(field, name, 'the legacy signerName is not allowed via this API version')];
+  return validateSignerName(name, field);
 }
 
-/** Validates the labels of a domain with `check`. Only the first invalid label is reported. */
-function* validateDomainLabels(text: string, check: (label: string) => string[], field: string): FieldErrors {
-  for (const label of text.split('.')) {
-    const messages = check(label);
-    if (messages.length === 0) continue;
-    for (const message of messages) {
-      yield fieldInvalid(field, text, `validating label ${JSON.stringify(label)}: ${message}`);
-    }
-    return;
-  }
+/** Released versions accept the boundaries of a block anywhere in a line. */
+function pemBlocksOf(base64: string): PemBlock[] {
+  return decodePem(atob(base64).replaceAll(/-----(BEGIN|END) [A-Z0-9 ]+-----/g, '\n$&\n'));
 }
 
 function certificatePemError(certificate: string): string | undefined {
   if (certificate === '') return undefined;
-  const blocks = decodePem(atob(certificate));
-  if (blocks === undefined || blocks.length === 0) return 'must contain at least one CERTIFICATE PEM block';
+  const blocks = pemBlocksOf(certificate);
+  if (blocks.length === 0) return 'must contain at least one CERTIFICATE PEM block';
   const other = blocks.find((block) => block.label !== 'CERTIFICATE');
   if (other !== undefined) return `only CERTIFICATE PEM blocks are allowed, found ${JSON.stringify(other.label)}`;
   if (blocks.some((block) => block.hasHeaders)) return 'no PEM block headers are permitted';

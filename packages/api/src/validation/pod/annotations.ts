@@ -7,7 +7,7 @@ import { validateJsonAnnotation } from '../json-annotation.ts';
 import { forbiddenIf, invalidIf, maxInt32, type FieldErrors } from '../rules.ts';
 import { containersWithPaths } from './container-paths.ts';
 import { validateTolerations } from './scheduling.ts';
-import { validateLocalDescendingPath } from './volume.ts';
+import { validateLocalDescendingPath } from '../storage/volume-paths.ts';
 
 type Annotations = Readonly<Record<string, string>> | undefined;
 

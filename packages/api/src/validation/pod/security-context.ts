@@ -3,7 +3,7 @@ import type { PodSpec } from '../../types/core/pod.ts';
 import type { AppArmorProfile, SeccompProfile, SecurityContext } from '../../types/core/security-context.ts';
 import { inclusiveRangeMessage, invalidIf, maxInt32, validateOptionalEnum, type FieldErrors } from '../rules.ts';
 import { asNewerRule } from '../stored-errors.ts';
-import { validateLocalDescendingPath } from './volume.ts';
+import { validateLocalDescendingPath } from '../storage/volume-paths.ts';
 
 export function* validateSecurityContext(context: SecurityContext | undefined, field: string): FieldErrors {
   if (context === undefined) return;

@@ -3,7 +3,7 @@ import type { Container, EphemeralContainer, VolumeMount } from '../../types/cor
 import type { Volume } from '../../types/core/volume.ts';
 import { forbiddenIf, invalidIf, type FieldErrors } from '../rules.ts';
 import { asNewerRule } from '../stored-errors.ts';
-import { validateLocalDescendingPath } from './volume.ts';
+import { validateLocalDescendingPath } from '../storage/volume-paths.ts';
 import { findByName } from '../lookups.ts';
 
 type AnyContainer = Container | EphemeralContainer;

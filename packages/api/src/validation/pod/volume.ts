@@ -21,23 +21,15 @@ import {
 import { validateCsiDriverName } from '../storage/csi.ts';
 import { validateLegacyVolumeSource } from '../storage/legacy-volume-sources.ts';
 import { validatePersistentVolumeClaimSpec } from '../storage/persistent-volume-claim.ts';
-import { validateHostPath, validateNfs, validatePathNoBacksteps } from '../storage/volume-paths.ts';
+import {
+  validateHostPath,
+  validateLocalDescendingPath,
+  validateLocalNonReservedPath,
+  validateNfs,
+} from '../storage/volume-paths.ts';
 import { asNewerRule, withSubject } from '../stored-errors.ts';
+import { certificateFiles, validateCertificateProjections } from './certificate-projections.ts';
 import { validateObjectFieldSelector, validateResourceFieldSelector } from './container-env.ts';
-
-/** Validates a relative path, which must not contain `..`. */
-export function* validateLocalDescendingPath(path: string, field: string): FieldErrors {
-  if (path.startsWith('/')) yield fieldInvalid(field, path, 'must be a relative path');
-  yield* validatePathNoBacksteps(path, field);
-}
-
-/** Validates a relative path, which must not start with `..` because the kubelet uses names such as `..data`. */
-function* validateLocalNonReservedPath(path: string, field: string): FieldErrors {
-  yield* validateLocalDescendingPath(path, field);
-  if (path.startsWith('..') && !path.startsWith('../')) {
-    yield fieldInvalid(field, path, "must not start with '..'");
-  }
-}
 
 const pullPolicies = ['Always', 'IfNotPresent', 'Never'];
 const volumeFieldPaths = [
@@ -191,8 +183,8 @@ function* validateDownwardApiFiles(items: readonly DownwardAPIVolumeFile[] | und
 
 function* validateUniqueProjectedPaths(sources: readonly VolumeProjection[], field: string): FieldErrors {
   const paths = new Set<string>();
-  for (const { secret, configMap, downwardAPI } of sources) {
-    for (const source of [secret, configMap, downwardAPI]) {
+  for (const item of sources) {
+    for (const source of [item.secret, item.configMap, item.downwardAPI, { items: certificateFiles(item) }]) {
       for (const { path } of source?.items ?? []) {
         const value = source !== undefined && 'name' in source ? source.name : path;
         if (path !== '' && paths.has(path))
@@ -222,6 +214,7 @@ function* validateProjectionSources(sources: readonly VolumeProjection[], field:
     yield* validateDownwardApiFiles(item.downwardAPI?.items, `${path}.downwardAPI`);
     if (item.serviceAccountToken !== undefined)
       yield* validateServiceAccountTokenProjection(item.serviceAccountToken, `${path}.serviceAccountToken`);
+    yield* asNewerRule(validateCertificateProjections(item, path));
   }
 }
 

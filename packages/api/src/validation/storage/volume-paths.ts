@@ -31,3 +31,17 @@ export function* validateNfs(server: string, path: string, field: string): Field
 export function* validatePathNoBacksteps(path: string, field: string): FieldErrors {
   if (path.split('/').includes('..')) yield fieldInvalid(field, path, "must not contain '..'");
 }
+
+/** Validates a relative path, which must not contain `..`. */
+export function* validateLocalDescendingPath(path: string, field: string): FieldErrors {
+  if (path.startsWith('/')) yield fieldInvalid(field, path, 'must be a relative path');
+  yield* validatePathNoBacksteps(path, field);
+}
+
+/** Validates a relative path, which must not start with `..` because the kubelet uses names such as `..data`. */
+export function* validateLocalNonReservedPath(path: string, field: string): FieldErrors {
+  yield* validateLocalDescendingPath(path, field);
+  if (path.startsWith('..') && !path.startsWith('../')) {
+    yield fieldInvalid(field, path, "must not start with '..'");
+  }
+}

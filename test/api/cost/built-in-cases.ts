@@ -1,4 +1,5 @@
 import { varintSize, writeVarint } from '@wherry/basics';
+import { certificateCases } from './certificate-cases.ts';
 import { applyPatch, dryRun, json, mapOf, nameOf, request, times, yaml, type Case, type Scene } from './scene.ts';
 
 const metadata = { name: 'a' };
@@ -488,4 +489,10 @@ const admission: Case[] = [
   },
 ];
 
-export const builtInCases: readonly Case[] = [...decoding, ...validation, ...patches, ...admission];
+export const builtInCases: readonly Case[] = [
+  ...decoding,
+  ...validation,
+  ...patches,
+  ...admission,
+  ...certificateCases,
+];

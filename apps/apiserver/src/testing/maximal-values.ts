@@ -1,3 +1,5 @@
+import { issuedStatus, requestSpec, signerCa } from './pod-certificates.ts';
+
 type Values = Readonly<Record<string, unknown>>;
 
 /** Values by field name, in all schemas. null omits the field. */
@@ -182,7 +184,13 @@ export const schemaValues: Readonly<Record<string, Values>> = {
   'io.k8s.api.authorization.v1.ResourceAttributes': { namespace: 'default' },
   'io.k8s.api.events.v1.EventSeries': { count: 2 },
   'io.k8s.api.core.v1.ServiceAccountTokenProjection': { expirationSeconds: 3600, path: 'token' },
-  'io.k8s.api.core.v1.ClusterTrustBundleProjection': { path: 'bundle', name: null },
+  'io.k8s.api.core.v1.ClusterTrustBundleProjection': { path: 'bundle', name: null, signerName: 'example.com/signer' },
+  'io.k8s.api.core.v1.PodCertificateProjection': {
+    signerName: 'example.com/signer',
+    keyType: 'ED25519',
+    maxExpirationSeconds: 3600,
+    userAnnotations: { 'example.com/a': 'b' },
+  },
   'io.k8s.api.core.v1.HostPathVolumeSource': { type: 'Directory' },
   'io.k8s.api.core.v1.AzureDiskVolumeSource': { kind: 'Managed', diskURI: '/subscriptions/x' },
   'io.k8s.api.core.v1.ISCSIVolumeSource': { iqn: 'iqn.2024-01.com.example:x', targetPortal: '10.0.0.4' },
@@ -328,6 +336,14 @@ export const schemaValues: Readonly<Record<string, Values>> = {
   },
   'io.k8s.api.certificates.v1.CertificateSigningRequestStatus': { certificate: null },
   'io.k8s.api.certificates.v1.CertificateSigningRequestCondition': { type: 'Failed', status: 'True' },
+  'io.k8s.api.certificates.v1.ClusterTrustBundleSpec': { signerName: 'example.com/signer', trustBundle: signerCa.cert },
+  'io.k8s.api.certificates.v1.PodCertificateRequestSpec': {
+    ...requestSpec,
+    maxExpirationSeconds: 3600,
+    unverifiedUserAnnotations: { 'example.com/a': 'b' },
+  },
+  // The apiserver accepts a certificate until five minutes after its start.
+  'io.k8s.api.certificates.v1.PodCertificateRequestStatus': await issuedStatus(requestSpec, { start: 4, end: 64 }),
   'io.k8s.api.admissionregistration.v1.MatchCondition': { expression: 'true' },
   'io.k8s.api.admissionregistration.v1.Variable': { expression: 'true' },
   'io.k8s.api.admissionregistration.v1.Validation': { expression: 'true', messageExpression: '"no"' },
@@ -434,6 +450,7 @@ export const kindValues: Readonly<Record<string, Readonly<Record<string, unknown
       { verbs: ['get'], nonResourceURLs: ['/healthz'] },
     ],
   },
+  'certificates.k8s.io/ClusterTrustBundle': { metadata: { name: 'example.com:signer:maximal', generateName: null } },
   'networking.k8s.io/IPAddress': { metadata: { name: '192.0.2.1' } },
   'batch/Job': { spec: { template: { spec: { restartPolicy: 'Never' } } } },
   'batch/CronJob': {

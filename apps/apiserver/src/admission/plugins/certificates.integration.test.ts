@@ -2,6 +2,8 @@ import {
   certificateSigningRequests,
   clusterRoleBindings,
   clusterRoles,
+  clusterTrustBundles,
+  podCertificateRequests,
   type CertificateSigningRequest,
 } from '@wherry/api';
 import { RestClient } from '@wherry/client';
@@ -9,6 +11,7 @@ import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { refusal } from '../../testing/objects.ts';
+import { answer, requestSpec, signerCa } from '../../testing/pod-certificates.ts';
 
 const signerName = 'example.com/robots';
 let cluster: TestApiserver;
@@ -23,6 +26,8 @@ beforeAll(async () => {
         'certificatesigningrequests',
         'certificatesigningrequests/approval',
         'certificatesigningrequests/status',
+        'clustertrustbundles',
+        'podcertificaterequests/status',
       ],
       verbs: ['*'],
     },
@@ -98,4 +103,38 @@ test('a request for a client certificate with the group system:masters is reject
     `certificatesigningrequests.certificates.k8s.io "king" is forbidden: use of ${client} signer with system:masters group is not allowed`,
   );
   expect((await ask('citizen', client, ['dev'])).spec.username).toBe('kubernetes-admin');
+});
+
+test('the answer to a PodCertificateRequest needs the verb sign for its signer', async () => {
+  await using client = new RestClient(await cluster.configFor('signer'));
+  const deny = async (name: string, signerName: string) => {
+    const { metadata } = await cluster.client
+      .resource(podCertificateRequests)
+      .create({ metadata: { name, namespace: 'default' }, spec: { ...requestSpec, signerName } });
+    // The stored signer counts, not the one in this body.
+    return client
+      .resource(podCertificateRequests)
+      .updateStatus({ metadata, spec: requestSpec, status: { conditions: [answer('Denied')] } });
+  };
+  expect((await deny('own', signerName)).status?.conditions).toEqual([answer('Denied')]);
+  expect((await refusal(deny('other', 'example.org/a'))).status).toMatchObject({
+    code: 422,
+    message: expect.stringContaining('User "signer" is not permitted to "sign" for signer "example.org/a"'),
+  });
+});
+
+test('the bundle of a signer needs the verb attest, except for a change of its finalizers', async () => {
+  await using client = new RestClient(await cluster.configFor('approver'));
+  const bundles = client.resource(clusterTrustBundles);
+  const trustBundle = signerCa.cert;
+  await bundles.create({ metadata: { name: 'without-signer' }, spec: { trustBundle } });
+  const bundle = { metadata: { name: 'example.com:robots:1' }, spec: { signerName, trustBundle } };
+  const message = 'user not permitted to attest for signerName "example.com/robots"';
+  expect((await refusal(bundles.create(bundle))).message).toContain(message);
+  let stored = await cluster.client.resource(clusterTrustBundles).create(bundle);
+  stored = await bundles.update({ ...stored, metadata: { ...stored.metadata, finalizers: ['example.com/a'] } });
+  stored.metadata.labels = { live: 'true' };
+  expect((await refusal(bundles.update(stored))).message).toContain(message);
+  await signer('approver', 'attest', signerName);
+  expect((await bundles.update(stored)).metadata.labels).toEqual({ live: 'true' });
 });

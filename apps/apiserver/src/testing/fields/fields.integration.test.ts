@@ -4,6 +4,7 @@ import { clone, mergePatch } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { refusal } from '../objects.ts';
+import { certificateTables } from './certificates.ts';
 import { examplesOf, problemsOf, repositoryFile, warningsOf } from './check-table.ts';
 import { csiTables } from './csi.ts';
 import { networkingTables } from './networking.ts';
@@ -16,6 +17,7 @@ import { workloadTables } from './workloads.ts';
 /** No field is accepted and ignored: a test shows its effect, or its use gives a warning. */
 
 const tables: Readonly<Record<string, Table>> = {
+  ...certificateTables,
   ...networkingTables,
   ...storageTables,
   ...csiTables,

@@ -21,11 +21,27 @@ export function* volumePathWarnings({ name, configMap, secret, downwardAPI, proj
   yield* overlaps(volume('Projected'), sources.flatMap(projectedFiles));
 }
 
-function projectedFiles({ configMap, secret, downwardAPI, serviceAccountToken }: VolumeProjection): VolumeFile[] {
+function projectedFiles(projection: VolumeProjection): VolumeFile[] {
+  const {
+    configMap,
+    secret,
+    downwardAPI,
+    serviceAccountToken,
+    clusterTrustBundle: bundle,
+    podCertificate,
+  } = projection;
   const from = (source: string, files: readonly VolumeFile[] = []) => files.map(({ path }) => ({ path, source }));
   if (configMap) return from(named('ConfigMap', configMap.name), configMap.items);
   if (secret) return from(named('Secret', secret.name), secret.items);
   if (downwardAPI) return from('DownwardAPI', downwardAPI.items);
+  if (bundle) return from(named('ClusterTrustBundle', bundle.name ?? bundle.signerName), [bundle]);
+  if (podCertificate) {
+    return [
+      { path: podCertificate.certificateChainPath ?? '', source: 'PodCertificate chain' },
+      { path: podCertificate.keyPath ?? '', source: 'PodCertificate key' },
+      { path: podCertificate.credentialBundlePath ?? '', source: 'PodCertificate credential bundle' },
+    ].filter(({ path }) => path !== '');
+  }
   return serviceAccountToken ? from('ServiceAccountToken', [serviceAccountToken]) : [];
 }
 

@@ -53,6 +53,15 @@ test('the add-ons, the demo and the objects that controllers create for them giv
     }
   }
   expect(warned).toEqual([]);
-  const expected = ['Endpoints', 'EndpointSlice', 'Node', 'PersistentVolume', 'Pod', 'ReplicaSet', 'ServiceCIDR'];
+  const expected = [
+    'ClusterTrustBundle',
+    'Endpoints',
+    'EndpointSlice',
+    'Node',
+    'PersistentVolume',
+    'Pod',
+    'ReplicaSet',
+    'ServiceCIDR',
+  ];
   expect([...checked]).toEqual(expect.arrayContaining(expected));
 });

@@ -19,7 +19,8 @@ const bundles = () => cluster.client.resource(clusterTrustBundles);
 function published(trustBundle: string) {
   return eventually('the only bundle of the signer', async () => {
     const { items } = await bundles().list({ fieldSelector });
-    return items.length === 1 && items[0]!.spec.trustBundle === trustBundle ? items[0] : undefined;
+    expect(items).toMatchObject([{ spec: { trustBundle } }]);
+    return items[0]!;
   });
 }
 

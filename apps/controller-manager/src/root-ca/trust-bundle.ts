@@ -1,5 +1,10 @@
 import { hash } from 'node:crypto';
-import { clusterTrustBundles, type ClusterTrustBundle } from '@wherry/api';
+import {
+  apiserverServingSigner as signerName,
+  clusterTrustBundles,
+  trustBundlePrefix,
+  type ClusterTrustBundle,
+} from '@wherry/api';
 import { decodePem } from '@wherry/basics/pem';
 import { readCertificate } from '@wherry/pki/read-certificate';
 import { objectInput, type Controller } from '../runner/controller.ts';
@@ -12,15 +17,14 @@ interface PublisherView {
 }
 
 const resource = 'clustertrustbundles.certificates.k8s.io';
-const signerName = 'kubernetes.io/kube-apiserver-serving';
 
 /**
  * Publishes the apiserver's CAs as the only ClusterTrustBundle of their signer. The name ends with a hash of the
- * content, so each step of a CA rotation replaces the bundle. Nothing is published if `rootCa` contains no CA.
+ * content, so a CA rotation replaces the bundle. Nothing is published if `rootCa` contains no CA.
  */
 export function trustBundlePublisher(rootCa: string): Controller<PublisherView> {
   const trustBundle = distinctAuthorities(rootCa);
-  const name = `${signerName.replace('/', ':')}:${hash('sha256', trustBundle).slice(0, 24)}`;
+  const name = trustBundlePrefix(signerName) + hash('sha256', trustBundle).slice(0, 24);
   const wanted = { metadata: { name }, spec: { signerName, trustBundle } };
   return {
     name: 'kube-apiserver-serving-clustertrustbundle-publisher-controller',

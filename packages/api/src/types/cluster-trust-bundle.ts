@@ -16,3 +16,11 @@ export const ClusterTrustBundle = object(
   { doc: 'Root certificates that pods of all namespaces can mount.' },
 );
 export type ClusterTrustBundle = Static<typeof ClusterTrustBundle>;
+
+/** The signer of the bundle with which pods can verify the apiserver. */
+export const apiserverServingSigner = 'kubernetes.io/kube-apiserver-serving';
+
+/** Returns the start of the names of a signer's bundles. */
+export function trustBundlePrefix(signerName: string): string {
+  return `${signerName.replaceAll('/', ':')}:`;
+}

@@ -7,6 +7,7 @@ import {
   isDns1123Subdomain,
   isQualifiedName,
 } from '@wherry/apimachinery';
+import { trustBundlePrefix } from '../types/cluster-trust-bundle.ts';
 import { validateAnnotations } from './metadata.ts';
 import type { FieldErrors } from './rules.ts';
 
@@ -53,7 +54,7 @@ export function isTrustBundleName(name: string, signerName: string): string[] {
     if (name.includes(':')) return ['ClusterTrustBundle without signer name must not have ":" in its name'];
     return isDns1123Subdomain(name);
   }
-  const prefix = `${signerName.replaceAll('/', ':')}:`;
+  const prefix = trustBundlePrefix(signerName);
   if (name.startsWith(prefix)) return isDns1123Subdomain(name.slice(prefix.length));
   return [`ClusterTrustBundle for signerName ${signerName} must be named with prefix ${prefix}`];
 }

@@ -1,4 +1,10 @@
-import type { Node, Pod } from '@wherry/api';
+import {
+  apiserverServingSigner,
+  trustBundlePrefix,
+  type ClusterTrustBundleProjection,
+  type Node,
+  type Pod,
+} from '@wherry/api';
 import { reportOf } from '../../certs/rotation/host-progress.ts';
 import type { Plan } from '../../certs/rotation/plan.ts';
 import { stages } from '../../certs/rotation/stages.ts';
@@ -32,14 +38,22 @@ export function section(title: string, names: readonly string[]): string {
 function mayHoldOldKeys({ metadata, spec, status }: Pod, readySince = ''): boolean {
   const sources = (spec.volumes ?? []).flatMap((volume): VolumeSource[] => volume.projected?.sources ?? [volume]);
   const hasKeys = sources.some(
-    (one) => one.serviceAccountToken !== undefined || one.configMap?.name === 'kube-root-ca.crt',
+    (one) =>
+      one.serviceAccountToken !== undefined ||
+      one.configMap?.name === 'kube-root-ca.crt' ||
+      isApiserverBundle(one.clusterTrustBundle),
   );
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   const isOld = containers.some(({ state }) => Date.parse(state?.running?.startedAt ?? '') < Date.parse(readySince));
   return hasKeys && isOld && metadata.deletionTimestamp === undefined;
 }
 
+function isApiserverBundle({ signerName, name }: Partial<ClusterTrustBundleProjection> = {}): boolean {
+  return signerName === apiserverServingSigner || name?.startsWith(trustBundlePrefix(apiserverServingSigner)) === true;
+}
+
 interface VolumeSource {
+  clusterTrustBundle?: ClusterTrustBundleProjection | undefined;
   serviceAccountToken?: object | undefined;
   configMap?: { name?: string | undefined } | undefined;
 }

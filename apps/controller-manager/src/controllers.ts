@@ -8,6 +8,7 @@ import { bootstrapSigner } from './bootstrap-token/sign.ts';
 import { tokenCleaner } from './bootstrap-token/clean.ts';
 import { certificateApprovingController } from './certificates/approve.ts';
 import { certificateCleaner } from './certificates/clean.ts';
+import { podCertificateRequestCleaner } from './certificates/clean-pod-requests.ts';
 import { certificateSigningController } from './certificates/sign.ts';
 import { cronJobController } from './cron-job/controller.ts';
 import { daemonSetController } from './daemon-set/controller.ts';
@@ -33,6 +34,7 @@ import { replicaSetController } from './replica-set/controller.ts';
 import { replicationControllerController } from './replication-controller/controller.ts';
 import { resourceQuotaController } from './resource-quota/controller.ts';
 import { rootCaController } from './root-ca/controller.ts';
+import { trustBundlePublisher } from './root-ca/trust-bundle.ts';
 import type { Controller } from './runner/controller.ts';
 import { serviceAccountController } from './service-account/controller.ts';
 import { serviceAccountTokenController } from './service-account-token/controller.ts';
@@ -62,7 +64,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
   const withIpam = options.allocateNodeCidrs && options.clusterCidr.length > 0;
   return [
     serviceAccountController(options.concurrentServiceaccountTokenSyncs),
-    ...(rootCa === undefined ? [] : [rootCaController(rootCa)]),
+    ...(rootCa === undefined ? [] : [rootCaController(rootCa), trustBundlePublisher(rootCa)]),
     ...(tokenKey === undefined
       ? []
       : [serviceAccountTokenController(tokenKey, rootCa, options.concurrentServiceaccountTokenSyncs)]),
@@ -77,6 +79,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
           }),
         ]),
     certificateCleaner(),
+    podCertificateRequestCleaner(),
     tokenCleaner(),
     bootstrapSigner(),
     ...(withIpam ? [nodeIpamController(podRanges(options))] : []),
@@ -125,10 +128,12 @@ const csrWorkers = 5;
 const names = [
   'serviceaccount-controller',
   'root-ca-certificate-publisher-controller',
+  'kube-apiserver-serving-clustertrustbundle-publisher-controller',
   'serviceaccount-token-controller',
   'certificatesigningrequest-approving-controller',
   'certificatesigningrequest-signing-controller',
   'certificatesigningrequest-cleaner-controller',
+  'podcertificaterequest-cleaner-controller',
   'token-cleaner-controller',
   'bootstrap-signer-controller',
   'nodeipam-controller',

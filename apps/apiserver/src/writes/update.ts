@@ -137,6 +137,8 @@ async function prepare(
   ensureStatus(served, object);
   await pauseIfBlocking();
   const errors = await updateErrors(served, object, old, subresource);
+  if (errors.length === 0 && strategy.checkUpdate)
+    errors.push(...(await strategy.checkUpdate(object, old, options.now)));
   if (errors.length > 0) throw invalid(resource, old.metadata.name, errors);
   if (options.warn && (subresource === '' || subresource === 'scale')) {
     const { warningsAbout } = await loadValidation();

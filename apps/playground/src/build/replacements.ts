@@ -72,6 +72,8 @@ const replacements: Readonly<Record<string, Replacement>> = {
   ws: { '../../../../node_modules/ws/wrapper.mjs': 'WebSocket WebSocketServer' },
   '@wherry/pki': { absent: 'createCa ensureClusterPki issue' },
   '@wherry/pki/certificate-request': { absent: 'certificateRequestError readCertificateRequest readRequestSubject' },
+  '@wherry/pki/read-certificate': { absent: 'readCertificate' },
+  '@wherry/pki/stub-request': { absent: 'readStubRequest' },
   '@wherry/pki/verify': { absent: 'connectVerified' },
   '@wherry/raft/transport': { absent: 'fetchMembers GrpcTransport' },
   '@wherry/tracing': { absent: 'startTracing' },

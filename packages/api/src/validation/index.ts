@@ -20,12 +20,18 @@ import {
   validateCsrStatusUpdate,
   validateCsrUpdate,
 } from './apiserver/certificates.ts';
+import { validateClusterTrustBundle, validateClusterTrustBundleUpdate } from './apiserver/cluster-trust-bundle.ts';
 import {
   validateFlowControlStatus,
   validateFlowSchema,
   validatePriorityLevelConfiguration,
 } from './apiserver/flowcontrol.ts';
 import { validateLease } from './apiserver/lease.ts';
+import {
+  validatePodCertificateRequest,
+  validatePodCertificateRequestStatus,
+  validatePodCertificateRequestUpdate,
+} from './apiserver/pod-certificate-request.ts';
 import {
   validateClusterRole,
   validateClusterRoleBinding,
@@ -192,6 +198,16 @@ const validatorsByKind: Readonly<Record<string, Validator>> = {
     create: validateCertificateSigningRequest,
     update: validateCsrUpdate,
     status: validateCsrStatusUpdate,
+  },
+  'certificates.k8s.io/ClusterTrustBundle': {
+    name: isPathSegmentName,
+    create: validateClusterTrustBundle,
+    update: validateClusterTrustBundleUpdate,
+  },
+  'certificates.k8s.io/PodCertificateRequest': {
+    create: validatePodCertificateRequest,
+    update: validatePodCertificateRequestUpdate,
+    status: validatePodCertificateRequestStatus,
   },
   'coordination.k8s.io/Lease': { create: validateLease },
   'discovery.k8s.io/EndpointSlice': { create: validateEndpointSlice, update: validateEndpointSliceUpdate },

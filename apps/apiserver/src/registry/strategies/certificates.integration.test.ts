@@ -114,12 +114,10 @@ describe("upstream's conformance requirements", () => {
     const create = (maxExpirationSeconds: number) => {
       const podCertificate = { signerName: 'example.com/a', keyType: 'ED25519', keyPath: 'key', maxExpirationSeconds };
       const volumes = [{ name: 'v', projected: { sources: [{ podCertificate }] } }];
-      return cluster.client
-        .resource(pods)
-        .create({
-          metadata: { name: `pod-${valid}`, namespace },
-          spec: { containers: [{ name: 'c', image: 'a' }], volumes },
-        });
+      return cluster.client.resource(pods).create({
+        metadata: { name: `pod-${valid}`, namespace },
+        spec: { containers: [{ name: 'c', image: 'a' }], volumes },
+      });
     };
     await expectInvalid(create(invalid), `maxExpirationSeconds must be ${limit}`);
     await create(valid);

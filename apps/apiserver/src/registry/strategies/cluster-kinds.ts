@@ -4,6 +4,8 @@ import { formatMetaTime } from '../object-meta.ts';
 import { withInitialStatus, type Strategy } from '../strategy.ts';
 import { admissionStrategy } from './admission.ts';
 import { certificateSigningRequestStrategy } from './certificate-signing-request.ts';
+import { clusterTrustBundleStrategy } from './cluster-trust-bundle.ts';
+import { podCertificateRequestStrategy } from './pod-certificate-request.ts';
 
 const plain: Strategy = { allowsUnconditionalUpdate: true };
 const created: Strategy = { ...plain, createsOnUpdate: true };
@@ -74,6 +76,8 @@ export const clusterStrategies: readonly (readonly [string, Strategy])[] = [
   ['rbac.authorization.k8s.io/rolebindings', created],
   ['rbac.authorization.k8s.io/clusterrolebindings', created],
   ['certificates.k8s.io/certificatesigningrequests', certificateSigningRequestStrategy],
+  ['certificates.k8s.io/clustertrustbundles', clusterTrustBundleStrategy],
+  ['certificates.k8s.io/podcertificaterequests', podCertificateRequestStrategy],
   ['scheduling.k8s.io/priorityclasses', { ...counted, generationFields: [] }],
   ['storage.k8s.io/storageclasses', { ...plain, returnsDeleted: true }],
   [

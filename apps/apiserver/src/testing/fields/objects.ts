@@ -1,3 +1,4 @@
+import { requestSpec, signerCa } from '../pod-certificates.ts';
 import { unsupportedSources } from './storage.ts';
 import type { WarningExample } from './table.ts';
 
@@ -25,6 +26,8 @@ export const plainObjects: Readonly<Record<string, object>> = {
   'autoscaling/v2 HorizontalPodAutoscaler': autoscaler,
   'batch/v1 CronJob': { spec: { schedule: '@daily', jobTemplate: job } },
   'batch/v1 Job': job,
+  'certificates.k8s.io/v1 ClusterTrustBundle': { spec: { trustBundle: signerCa.cert } },
+  'certificates.k8s.io/v1 PodCertificateRequest': { spec: requestSpec },
   'discovery.k8s.io/v1 EndpointSlice': { addressType: 'IPv4', endpoints: [{ addresses: ['192.0.2.7'] }] },
   'networking.k8s.io/v1 NetworkPolicy': { spec: { ingress: [{ from: peers }], egress: [{ to: peers }] } },
   'networking.k8s.io/v1 ServiceCIDR': { spec: { cidrs: ['10.200.0.0/24'] } },

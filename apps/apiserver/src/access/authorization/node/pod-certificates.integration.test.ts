@@ -101,13 +101,11 @@ test('a signer that the pod does not name needs a permission', async () => {
     resourceNames: ['default'],
   };
   await cluster.client.resource(clusterRoles).create({ metadata, rules: [rule] });
-  await cluster.client
-    .resource(clusterRoleBindings)
-    .create({
-      metadata,
-      roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', ...metadata },
-      subjects: [{ kind: 'Group', name: 'system:nodes' }],
-    });
+  await cluster.client.resource(clusterRoleBindings).create({
+    metadata,
+    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', ...metadata },
+    subjects: [{ kind: 'Group', name: 'system:nodes' }],
+  });
   expect((await ask(changes, 'permitted')).spec).toMatchObject(changes);
 });
 

@@ -25,16 +25,16 @@ test('the definitions differ from those of kube-apiserver 1.34 only as listed', 
 async function fetchUpstreamDefinitions(): Promise<Document['definitions']> {
   vi.stubEnv('WHERRY_UPSTREAM', programPath('kube-apiserver/bin'));
   await using files = await ApiserverProcess.prepare();
-  // Mutating admission policies are beta in 1.34. Their definitions are compared with our v1.
+  // Some kinds are alpha or beta in 1.34. Their definitions are compared with our v1.
   await using upstream = await UpstreamProcess.startIfNamed(files, [
-    '--runtime-config=admissionregistration.k8s.io/v1beta1=true',
-    '--feature-gates=MutatingAdmissionPolicy=true',
+    '--runtime-config=admissionregistration.k8s.io/v1beta1=true,certificates.k8s.io/v1alpha1=true,resource.k8s.io/v1alpha3=true,storagemigration.k8s.io/v1alpha1=true',
+    '--feature-gates=MutatingAdmissionPolicy=true,ClusterTrustBundle=true,PodCertificateRequest=true,DRADeviceTaints=true,StorageVersionMigrator=true',
   ]);
   const { port, ...keys } = upstream!.identity;
   const client = new RestClient({ servers: [`https://127.0.0.1:${port}`], ...keys });
   onTestFinished(() => client.close());
   const { definitions } = await client.request<Document>({ method: 'GET', path: '/openapi/v2' });
-  const promoted = JSON.parse(JSON.stringify(definitions).replaceAll('v1beta1', 'v1')) as typeof definitions;
+  const promoted = JSON.parse(JSON.stringify(definitions).replaceAll(/v1(alpha|beta)\d/g, 'v1')) as typeof definitions;
   return { ...promoted, ...definitions };
 }
 

@@ -1,4 +1,5 @@
-import type { ObjectSchema, Schema } from '@wherry/apimachinery';
+import { disabledGateOf } from '@wherry/api/defaults';
+import type { Field, ObjectSchema, Schema } from '@wherry/apimachinery';
 import { discriminators, unions } from './maximal-unions.ts';
 import { fieldValues, schemaValues } from './maximal-values.ts';
 
@@ -20,7 +21,7 @@ function objectOf(schema: ObjectSchema, variant: number, above: readonly string[
   const union = unions[schema.id] ?? [];
   const one = chosen ?? union[variant % union.length];
   const result: Json = {};
-  for (const [name, field] of Object.entries(schema.fields)) {
+  for (const [name, field] of enabledFieldsOf(schema)) {
     if (union.includes(name) && name !== one) continue;
     const given = table !== undefined && Object.hasOwn(table, name) ? table[name] : fieldValues[name];
     const value = given === undefined ? valueOf(field.schema, name, variant, inside) : structuredClone(given);
@@ -33,6 +34,11 @@ function objectOf(schema: ObjectSchema, variant: number, above: readonly string[
   const [init] = (result['initContainers'] ?? []) as Json[];
   if (init !== undefined) init['name'] = 'init';
   return result;
+}
+
+/** Returns the fields that the apiserver does not drop. */
+export function enabledFieldsOf(schema: ObjectSchema): [name: string, field: Field][] {
+  return Object.entries(schema.fields).filter(([name]) => disabledGateOf(schema, name) === undefined);
 }
 
 /** Returns the value of the discriminator for a field of its union. */
@@ -91,7 +97,7 @@ export function fieldsOf(schema: Schema, found = new Set<string>(), seen = new S
   if (schema.type === 'map') return fieldsOf(schema.values, found, seen);
   if (schema.type !== 'object' || seen.has(schema.id)) return found;
   seen.add(schema.id);
-  for (const [name, field] of Object.entries(schema.fields)) {
+  for (const [name, field] of enabledFieldsOf(schema)) {
     found.add(`${schema.id}.${name}`);
     fieldsOf(field.schema, found, seen);
   }

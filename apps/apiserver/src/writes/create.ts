@@ -1,3 +1,4 @@
+import { dropDisabledFields } from '@wherry/api/defaults';
 import {
   alreadyExists,
   clone,
@@ -60,6 +61,7 @@ export async function createObject(
   };
   await mutate(registry, request(noSideEffects()));
   removeRepeatedOwners(meta, options.warn);
+  for (const warning of dropDisabledFields(resource.schema, object)) options.warn?.(warning);
   if (strategy.hasStatus && !keepsStatus(served)) delete (object as { status?: unknown }).status;
   strategy.prepareForCreate?.(object, options.now, options.user);
   ensureStatus(served, object);

@@ -47,6 +47,7 @@ const seccomp = applied(`${config}: seccomp profiles come from the runtime or th
 const variables = applied('src/env/container-env.test.ts: variables come from values, fields, resources and objects');
 const rules = applied(`${scenarios}: a restart rule decides before the restart policy`);
 const scheduler = unused('The scheduler has used it before the kubelet gets the pod.');
+const dropped = unused('Its feature is off, so the apiserver drops it.');
 const linuxOnly = unused('It is for nodes that run Windows.');
 
 const podSpec: Record<keyof PodSpec, Fate> = {
@@ -58,6 +59,7 @@ const podSpec: Record<keyof PodSpec, Fate> = {
   dnsPolicy: applied(`${podFiles}: dnsPolicy %s`),
   enableServiceLinks: applied('src/env/container-env.test.ts: variables exist for Services of the same namespace'),
   ephemeralContainers: applied(`${scenarios}: an ephemeral container is started while other containers run`),
+  evictionResponders: dropped,
   hostAliases: applied(`${podFiles}: /etc/hosts has the pod’s full name before the short one, and its aliases`),
   hostIPC: namespaces,
   hostNetwork: namespaces,
@@ -204,6 +206,7 @@ const securityContext: Record<keyof SecurityContext, Fate> = {
 };
 
 const volumeMount: Record<keyof VolumeMount, Fate> = {
+  bindMountOptions: dropped,
   mountPath: container.volumeMounts,
   mountPropagation: applied('src/volumes/volume-manager.test.ts: the mount propagation %s is %s in Docker'),
   name: container.volumeMounts,

@@ -16,6 +16,10 @@ test('a static pod gets the name of its node, defaults, and a toleration of all 
   });
 });
 
+test('the resources of a static pod are completed like those of its mirror pod', () => {
+  expect(parseManifest(manifest('resources: {limits: {cpu: 1}}'), 'n1').spec.resources?.requests).toEqual({ cpu: '1' });
+});
+
 test('the uid changes with the data and the node, but not with a comment', () => {
   expect(uidOf(manifest('# note'))).toBe(uidOf(manifest()));
   expect(uidOf(manifest('hostNetwork: true'))).not.toBe(uidOf(manifest()));
@@ -38,6 +42,7 @@ test.each([
   ['metadata.name: Required value', manifest('', '')],
   ['metadata.name: Invalid value', manifest('', 'name: ../x')],
   ['unknown field "spec.hostNetwrok"', manifest('hostNetwrok: true')],
+  ['would lose fields: spec.volumes[*].emptyDir.mode', manifest('volumes: [{name: v, emptyDir: {mode: 448}}]')],
   ['cannot unmarshal string', manifest('hostNetwork: maybe')],
   ['spec.restartPolicy: Unsupported value', manifest('restartPolicy: Sometimes')],
   ['but has a service account', manifest('serviceAccount: a')],

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { pods, type Pod, type Volume } from '@wherry/api';
-import { applyDefaults } from '@wherry/api/defaults';
+import { applyDefaults, dropDisabledFields, withDefaultPodLevelResources } from '@wherry/api/defaults';
 import { validateCreate } from '@wherry/api/validation';
 import { clone, decode, formatFieldErrors, isMap } from '@wherry/apimachinery';
 import { manifestDocuments } from '@wherry/client/manifests';
@@ -21,6 +21,8 @@ export function parseManifest(text: string, nodeName: string): Pod {
   }
   const { object, errors, strict } = decode(pods.schema, clone(document));
   if (errors.length + strict.length > 0) throw new Error([...errors, ...strict].join(', '));
+  const dropped = dropDisabledFields(pods.schema, object);
+  if (dropped.length > 0) throw new Error(`the pod would lose fields: ${dropped.join('; ')}`);
   const { metadata, spec } = object as Pod;
   if (!metadata.name) throw new Error('metadata.name: Required value');
   // Defaults are not part of the hash, because an upgrade that adds one must not restart the pod.
@@ -47,6 +49,7 @@ export function parseManifest(text: string, nodeName: string): Pod {
     },
   };
   applyDefaults(pods, pod);
+  pod.spec = withDefaultPodLevelResources(pod.spec);
   const invalid = validateCreate(pods, pod);
   if (invalid.length > 0) throw new Error(formatFieldErrors(invalid));
   const reference = findReference(pod);

@@ -11,7 +11,7 @@ import type { CustomResourceDefinition } from '../types/apiextensions.ts';
 import type { APIService } from '../types/apiregistration.ts';
 import type { Lease } from '../types/coordination.ts';
 import type { FlowSchema, PriorityLevelConfiguration } from '../types/flowcontrol.ts';
-import { ageColumn, column, nameColumn } from './column.ts';
+import { ageColumn, column, nameColumn, wideColumn } from './column.ts';
 
 export const webhookColumns: readonly Column<KubeObject & { webhooks?: readonly unknown[] | undefined }>[] = [
   nameColumn,
@@ -116,8 +116,26 @@ function queuingConfiguration(spec: PriorityLevelConfiguration['spec'] | undefin
 
 export const customResourceDefinitionColumns: readonly Column<CustomResourceDefinition>[] = [
   nameColumn,
+  column('Scope', 'Cluster or Namespaced.', ({ spec }) => spec.scope),
+  column('Versions', 'Versions that are served.', formatServedVersions),
   column('Created At', 'Time of creation.', ({ metadata }) => metadata.creationTimestamp ?? '', 'date'),
+  wideColumn('Group', 'API group of the resource.', ({ spec }) => spec.group),
+  wideColumn('Kind', 'Kind of the objects.', ({ spec }) => spec.names.kind),
+  wideColumn('ShortNames', 'Short names of the resource.', ({ spec }) => spec.names.shortNames?.join(',') ?? ''),
+  { ...wideColumn('Established', 'Whether the resource is served.', isEstablished), type: 'boolean' },
 ];
+
+function formatServedVersions({ spec }: CustomResourceDefinition): string {
+  const served = spec.versions.filter((version) => version.served);
+  return served
+    .map(({ name, storage }) => (storage ? `${name}(storage)` : name))
+    .sort()
+    .join(',');
+}
+
+function isEstablished({ status }: CustomResourceDefinition): boolean {
+  return getCondition(status?.conditions, 'Established')?.status === 'True';
+}
 
 export const leaseColumns: readonly Column<Lease>[] = [
   nameColumn,

@@ -2,6 +2,22 @@ import * as kinds from '../resources/index.ts';
 import { expect, test } from 'vitest';
 import { formatTable, metadataFixture } from '../testing/columns.ts';
 
+test('CustomResourceDefinitions and DeviceTaintRules are printed like upstream', async () => {
+  const spec = {
+    group: 'example.com',
+    scope: 'Cluster',
+    names: { kind: 'Boat', shortNames: ['b', 'bt'] },
+    versions: [{ name: 'v2', served: true }, { name: 'v1', served: true, storage: true }, { name: 'v0' }],
+  };
+  const status = { conditions: [{ type: 'Established', status: 'True' }] };
+  const taint = { key: 'broken', value: 'fan', effect: 'NoExecute', timeAdded: '2020-01-01T00:00:00Z' };
+  const text = [
+    formatTable(kinds.customResourceDefinitions, [{ ...metadataFixture('boats.example.com'), spec, status }]),
+    formatTable(kinds.deviceTaintRules, [{ ...metadataFixture('fan'), spec: { taint } }]),
+  ];
+  await expect(text.join('\n')).toMatchFileSnapshot('testdata/definitions-and-taints.txt');
+});
+
 test('networking kinds are printed like upstream', async () => {
   const rule = (host: string): object => ({ host });
   const text = [

@@ -1,9 +1,19 @@
 import type { Column } from '../resource.ts';
+import type { DeviceTaintRule } from '../types/device-taint-rule.ts';
 import type { ResourceSlice } from '../types/resource-slice.ts';
 import type { DeviceClass, DynamicResourceClaim, ResourceClaimTemplate } from '../types/resource.ts';
-import { ageColumn, column, nameColumn } from './column.ts';
+import { ageColumn, ageSince, column, nameColumn } from './column.ts';
 
 export const deviceClassColumns: readonly Column<DeviceClass>[] = [nameColumn, ageColumn];
+
+export const deviceTaintRuleColumns: readonly Column<DeviceTaintRule>[] = [
+  nameColumn,
+  column('Key', 'Key of the taint.', ({ spec }) => spec.taint.key),
+  column('Value', 'Value of the taint.', ({ spec }) => spec.taint.value ?? ''),
+  column('Effect', 'Effect of the taint.', ({ spec }) => spec.taint.effect),
+  column('TimeAdded', 'Time since the taint got its effect.', ({ spec }, now) => ageSince(spec.taint.timeAdded, now)),
+  ageColumn,
+];
 
 export const resourceClaimColumns: readonly Column<DynamicResourceClaim>[] = [
   nameColumn,

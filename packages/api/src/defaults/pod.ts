@@ -1,5 +1,3 @@
-import { formatQuantity, quantityFromMilliValue, quantityFromValue } from '@wherry/apimachinery';
-import { podRequests } from '../logic/pod-requests.ts';
 import type { Container, EphemeralContainer } from '../types/core/container.ts';
 import type { PodStatus } from '../types/core/pod-status.ts';
 import type { Pod, PodSpec } from '../types/core/pod.ts';
@@ -51,7 +49,6 @@ export function defaultPod(pod: Pod): void {
   const { spec } = pod;
   // These defaults only apply to pods, not to pod templates.
   for (const container of [...spec.containers, ...(spec.initContainers ?? [])]) defaultRequestsFromLimits(container);
-  defaultPodLevelRequests(pod);
   spec.enableServiceLinks ??= true;
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
   if (spec.hostNetwork === true) defaultHostPorts(spec);
@@ -87,22 +84,6 @@ function defaultHostPorts(spec: PodSpec): void {
   for (const container of [...spec.containers, ...(spec.initContainers ?? [])]) {
     for (const port of container.ports ?? []) if (!port.hostPort) port.hostPort = port.containerPort;
   }
-}
-
-/**
- * Sets the pod-level requests (spec.resources.requests) of a pod that has pod-level limits. The default is the sum of
- * the requests of the containers. For a resource that no container requests, the default is the pod-level limit.
- */
-function defaultPodLevelRequests(pod: Pod): void {
-  const { resources } = pod.spec;
-  if (Object.keys(resources?.limits ?? {}).length === 0) return;
-  const spec = { ...pod.spec, resources: undefined, overhead: undefined };
-  const { cpuMilli, memoryBytes } = podRequests({ ...pod, spec });
-  const ofContainers = {
-    ...(cpuMilli > 0 ? { cpu: formatQuantity(quantityFromMilliValue(cpuMilli)) } : {}),
-    ...(memoryBytes > 0 ? { memory: formatQuantity(quantityFromValue(memoryBytes, 'BinarySI')) } : {}),
-  };
-  pod.spec.resources = { ...resources, requests: { ...resources?.limits, ...ofContainers, ...resources?.requests } };
 }
 
 function defaultRequestsFromLimits({ resources }: Container): void {

@@ -3,8 +3,10 @@ import type { Resource } from '../resource.ts';
 import { TokenRequest } from '../types/authentication.ts';
 import { Scale } from '../types/autoscaling.ts';
 import { Binding } from '../types/core/pod.ts';
+import { disabledGateOf } from '../types/disabled-fields.ts';
 import { Eviction } from '../types/policy.ts';
 import { customResourceSchema } from './custom-resources.ts';
+import { requiredFieldsOf } from './required-fields.ts';
 import {
   listMetaSchema,
   schemaReference,
@@ -79,10 +81,13 @@ function collectDefinitions(schema: Schema, definitions: Map<string, JsonObject>
 
 function objectDefinition(schema: ObjectSchema, version: OpenApiVersion): JsonObject {
   const properties: JsonObject = {};
-  const required: string[] = [];
+  const required = requiredFieldsOf(schema);
   for (const [name, field] of Object.entries(schema.fields)) {
-    properties[name] = propertySchema(field, version);
-    if (field.presence === 'required') required.push(name);
+    const property = propertySchema(field, version);
+    const gate = disabledGateOf(schema, name);
+    if (gate !== undefined)
+      property['description'] = `${field.doc} The field is dropped, because the feature ${gate} is off.`;
+    properties[name] = property;
   }
   return {
     ...(schema.doc === undefined ? {} : { description: schema.doc }),

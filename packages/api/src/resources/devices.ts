@@ -1,9 +1,11 @@
 import {
   deviceClassColumns,
+  deviceTaintRuleColumns,
   resourceClaimColumns,
   resourceClaimTemplateColumns,
   resourceSliceColumns,
 } from '../columns/devices.ts';
+import { DeviceTaintRule } from '../types/device-taint-rule.ts';
 import { ResourceSlice } from '../types/resource-slice.ts';
 import { DeviceClass, DynamicResourceClaim, ResourceClaimTemplate } from '../types/resource.ts';
 import { clusterScopedSelectableFields, defineResource } from './defaults.ts';
@@ -16,6 +18,16 @@ export const deviceClasses: Resource<DeviceClass> = defineResource<DeviceClass>(
   namespaced: false,
   schema: DeviceClass,
   columns: deviceClassColumns,
+});
+
+export const deviceTaintRules: Resource<DeviceTaintRule> = defineResource<DeviceTaintRule>({
+  group: 'resource.k8s.io',
+  kind: 'DeviceTaintRule',
+  plural: 'devicetaintrules',
+  namespaced: false,
+  schema: DeviceTaintRule,
+  subresources: ['status'],
+  columns: deviceTaintRuleColumns,
 });
 
 export const resourceClaims: Resource<DynamicResourceClaim> = defineResource<DynamicResourceClaim>({
@@ -46,5 +58,6 @@ export const resourceSlices: Resource<ResourceSlice> = defineResource<ResourceSl
     ...clusterScopedSelectableFields,
     'spec.nodeName': ({ spec }) => spec.nodeName ?? '',
     'spec.driver': ({ spec }) => spec.driver,
+    'spec.pool.name': ({ spec }) => spec.pool.name,
   },
 });

@@ -24,6 +24,7 @@ export const BoundObjectReference = object('io.k8s.api.authentication.v1.BoundOb
 export type BoundObjectReference = Static<typeof BoundObjectReference>;
 
 export const TokenRequestSpec = object('io.k8s.api.authentication.v1.TokenRequestSpec', {
+  attestations: optional(5, map(list(string)), 'Additional claims of a token for an admission webhook.'),
   audiences: optional(
     1,
     list(string, { listType: 'atomic' }),

@@ -65,6 +65,8 @@ export const AppArmorProfileType = oneOf('Localhost', 'RuntimeDefault', 'Unconfi
 export const AzureDataDiskCachingMode = oneOf('None', 'ReadOnly', 'ReadWrite');
 export const AzureDataDiskKind = oneOf('Dedicated', 'Managed', 'Shared');
 export const DNSPolicy = oneOf('ClusterFirst', 'ClusterFirstWithHostNet', 'Default', 'None');
+export const GRPCProbeMode = oneOf('Plaintext', 'TLS');
+export const HTTPProtocol = oneOf('HTTP1', 'HTTP2');
 export const HostPathType = oneOf(
   '',
   'BlockDevice',
@@ -128,6 +130,7 @@ export const TaintEffect = oneOf('NoExecute', 'NoSchedule', 'PreferNoSchedule');
 export const TerminationMessagePolicy = oneOf('FallbackToLogsOnError', 'File');
 export const TolerationOperator = oneOf('Equal', 'Exists', 'Gt', 'Lt');
 export const URIScheme = oneOf('HTTP', 'HTTPS');
+export const VolumeHealthStatusType = oneOf('DataLoss', 'Degraded', 'Inaccessible');
 export const UnsatisfiableConstraintAction = oneOf('DoNotSchedule', 'ScheduleAnyway');
 
 // discovery
@@ -145,6 +148,8 @@ export const AllocationConfigSource = oneOf('FromClaim', 'FromClass');
 export const DeviceAllocationMode = oneOf('All', 'ExactCount');
 export const DeviceTaintEffect = oneOf('NoExecute', 'NoSchedule', 'None');
 export const DeviceTolerationOperator = oneOf('Equal', 'Exists');
+export const SkipNodeOperation = oneOf('*', 'NodePrepareResources', 'NodeUnprepareResources');
 
 // storage
+export const StorageHealthStatusType = oneOf('StorageDegraded', 'StorageUnreachable');
 export const VolumeBindingMode = oneOf('Immediate', 'WaitForFirstConsumer');

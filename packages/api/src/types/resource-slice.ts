@@ -13,7 +13,7 @@ import {
   time,
   type Static,
 } from '@wherry/apimachinery';
-import { DeviceTaintEffect } from './enums.ts';
+import { DeviceTaintEffect, SkipNodeOperation } from './enums.ts';
 import { NodeSelector } from './core/scheduling.ts';
 import { renumbered } from './numbering.ts';
 import { bindingConditionFields } from './resource.ts';
@@ -64,6 +64,11 @@ export const Counter = object('io.k8s.api.resource.v1.Counter', {
 export type Counter = Static<typeof Counter>;
 
 export const DeviceCounterConsumption = object('io.k8s.api.resource.v1.DeviceCounterConsumption', {
+  compatibilityGroups: optional(
+    3,
+    list(string, { listType: 'atomic' }),
+    'Devices of this set of counters are only allocated together if they share one of these groups.',
+  ),
   counterSet: required(1, string, 'Name of the set of counters that the device uses.'),
   counters: required(2, map(Counter), 'Amounts that the device uses, by the name of the counter.'),
 });
@@ -78,6 +83,25 @@ export const NodeAllocatableResourceMapping = object('io.k8s.api.resource.v1.Nod
   capacityKey: pointer(1, string, 'Name of the capacity whose allocated amount is reserved.'),
 });
 export type NodeAllocatableResourceMapping = Static<typeof NodeAllocatableResourceMapping>;
+
+export const NodeAllocatableMapping = object('io.k8s.api.resource.v1.NodeAllocatableMapping', {
+  capacityKey: pointer(1, string, 'Name of the capacity whose allocated amount is reserved.'),
+  capacityMultiplier: optional(2, quantity, 'Factor for the capacity of capacityKey.'),
+  deviceMultiplier: optional(3, quantity, 'Reserved amount for each device.'),
+});
+export type NodeAllocatableMapping = Static<typeof NodeAllocatableMapping>;
+
+export const NodeAllocatableOverhead = object('io.k8s.api.resource.v1.NodeAllocatableOverhead', {
+  perContainer: optional(2, quantity, 'Amount for each container that uses the claim.'),
+  perPod: optional(1, quantity, 'Amount for each pod that uses the claim.'),
+});
+export type NodeAllocatableOverhead = Static<typeof NodeAllocatableOverhead>;
+
+export const NodeAllocatableResource = object('io.k8s.api.resource.v1.NodeAllocatableResource', {
+  mapping: optional(3, NodeAllocatableMapping, 'Amount that the device stands for.'),
+  overhead: optional(4, NodeAllocatableOverhead, 'Amount that the use of the device costs.'),
+});
+export type NodeAllocatableResource = Static<typeof NodeAllocatableResource>;
 
 export const DeviceTaint = object('io.k8s.api.resource.v1.DeviceTaint', {
   effect: required(3, DeviceTaintEffect, 'None, NoSchedule or NoExecute.'),
@@ -111,6 +135,11 @@ export const Device = object('io.k8s.api.resource.v1.Device', {
   nodeAllocatableResourceMappings: optional(
     13,
     map(NodeAllocatableResourceMapping),
+    'Resources of the node that the device reserves, such as cpu, by name. Upstream has removed it in 1.37.',
+  ),
+  nodeAllocatableResources: optional(
+    14,
+    map(NodeAllocatableResource),
     'Resources of the node that the device reserves, such as cpu, by name.',
   ),
   nodeName: pointer(5, string, 'Name of the node that can use the device.'),
@@ -142,12 +171,18 @@ export const ResourceSliceSpec = object('io.k8s.api.resource.v1.ResourceSliceSpe
   driver: required(1, string, 'Name of the driver that publishes the slice.'),
   nodeName: pointer(3, string, 'Name of the node that can use the devices.'),
   nodeSelector: optional(4, NodeSelector, 'Nodes that can use the devices.'),
+  partitionTypeAttribute: pointer(9, string, 'Name of the attribute that contains the type of a partition.'),
   perDeviceNodeSelection: pointer(7, boolean, 'Whether each device defines the nodes that can use it.'),
   pool: required(2, ResourcePool, 'The pool that the slice belongs to.'),
   sharedCounters: optional(
     8,
     list(CounterSet, { listType: 'atomic' }),
     'Sets of counters that devices of the pool share.',
+  ),
+  skipNodeOperations: optional(
+    10,
+    list(SkipNodeOperation, { listType: 'set' }),
+    'Calls to the driver that the kubelet leaves out.',
   ),
 });
 export type ResourceSliceSpec = Static<typeof ResourceSliceSpec>;

@@ -17,7 +17,13 @@ import {
   time,
   type Static,
 } from '@wherry/apimachinery';
-import { AllocationConfigSource, DeviceAllocationMode, DeviceTaintEffect, DeviceTolerationOperator } from './enums.ts';
+import {
+  AllocationConfigSource,
+  DeviceAllocationMode,
+  DeviceTaintEffect,
+  DeviceTolerationOperator,
+  SkipNodeOperation,
+} from './enums.ts';
 import { NodeSelector } from './core/scheduling.ts';
 import { inlineMessage } from './numbering.ts';
 
@@ -118,6 +124,12 @@ export const DeviceToleration = object('io.k8s.api.resource.v1.DeviceToleration'
 });
 export type DeviceToleration = Static<typeof DeviceToleration>;
 
+export const DeviceDerivedAttribute = object('io.k8s.api.resource.v1.DeviceDerivedAttribute', {
+  expression: required(2, string, 'CEL expression that computes the value for a device.'),
+  name: required(1, string, 'Name of the attribute, with a domain as its prefix.'),
+});
+export type DeviceDerivedAttribute = Static<typeof DeviceDerivedAttribute>;
+
 export const ExactDeviceRequest = object('io.k8s.api.resource.v1.ExactDeviceRequest', {
   adminAccess: pointer(
     5,
@@ -131,6 +143,11 @@ export const ExactDeviceRequest = object('io.k8s.api.resource.v1.ExactDeviceRequ
   ),
   capacity: optional(7, CapacityRequirements, 'Capacity that each device must have.'),
   count: optional(4, int64, 'Number of devices for the mode ExactCount. The default is 1.'),
+  derivedAttributes: optional(
+    8,
+    list(DeviceDerivedAttribute, { listType: 'atomic' }),
+    'Computed attributes that constraints can use.',
+  ),
   deviceClassName: required(1, string, 'Name of the DeviceClass.'),
   selectors: optional(
     2,
@@ -149,6 +166,11 @@ export const DeviceSubRequest = object('io.k8s.api.resource.v1.DeviceSubRequest'
   ),
   capacity: optional(7, CapacityRequirements, 'Capacity that each device must have.'),
   count: optional(5, int64, 'Number of devices for the mode ExactCount. The default is 1.'),
+  derivedAttributes: optional(
+    8,
+    list(DeviceDerivedAttribute, { listType: 'atomic' }),
+    'Computed attributes that constraints can use.',
+  ),
   deviceClassName: required(2, string, 'Name of the DeviceClass.'),
   name: required(1, string, 'Name of this alternative, which is unique in the request.'),
   selectors: optional(
@@ -227,6 +249,11 @@ export const DeviceRequestAllocationResult = object('io.k8s.api.resource.v1.Devi
   pool: required(3, string, 'Name of the pool that contains the device.'),
   request: required(1, string, 'Name of the request, or `request/subrequest`.'),
   shareID: pointer(9, string, 'ID of this allocation, if the device can be allocated several times.'),
+  skipNodeOperations: optional(
+    11,
+    list(SkipNodeOperation, { listType: 'set' }),
+    'Calls to the driver that the kubelet leaves out.',
+  ),
   tolerations: optional(
     6,
     list(DeviceToleration, { listType: 'atomic' }),

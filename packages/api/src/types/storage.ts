@@ -19,6 +19,7 @@ import {
 } from '@wherry/apimachinery';
 import { PersistentVolumeReclaimPolicy, VolumeBindingMode } from './enums.ts';
 import { PersistentVolumeSpec } from './core/persistent-volume.ts';
+import { CSINodeStatus } from './volume-health.ts';
 
 export const TopologySelectorLabelRequirement = object('io.k8s.api.core.v1.TopologySelectorLabelRequirement', {
   key: required(1, string, 'Label key that the requirement applies to.'),
@@ -173,6 +174,7 @@ export const CSINode = object(
   {
     ...objectFields,
     spec: required(2, CSINodeSpec, 'Desired state of the object.'),
+    status: optional(3, CSINodeStatus, 'Most recently observed state of the object.'),
   },
   { doc: 'The CSI drivers of a node. The object has the same name as the node.' },
 );

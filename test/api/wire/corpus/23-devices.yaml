@@ -108,3 +108,17 @@ spec:
       capacity:
         memory:
           value: 80Gi
+---
+apiVersion: resource.k8s.io/v1
+kind: DeviceTaintRule
+metadata:
+  name: old-gpu
+spec:
+  deviceSelector:
+    driver: gpu.example.com
+    pool: worker
+    device: gpu-0
+  taint:
+    key: gpu.example.com/old
+    effect: NoSchedule
+    timeAdded: "2026-01-01T00:00:00Z"

@@ -180,3 +180,9 @@ test('without labels, the audit event has the level privileged', async () => {
     'pod-security.kubernetes.io/enforce-policy': 'privileged:latest',
   });
 });
+
+test.each(['net.ipv4.tcp_slow_start_after_idle', 'net.ipv4.tcp_notsent_lowat'])('%s is safe from v1.37 on', (name) => {
+  const spec = { containers: [], securityContext: { sysctls: [{ name, value: '1' }] } };
+  expect(podSecurityViolations('baseline', 36, {}, spec)).toEqual([{ reason: 'forbidden sysctls', detail: name }]);
+  expect(podSecurityViolations('baseline', 37, {}, spec)).toEqual([]);
+});

@@ -1,9 +1,10 @@
-import { apiVersionOf } from '@wherry/api';
+import { apiVersionOf, storageClasses } from '@wherry/api';
 import type { ListMeta } from '@wherry/apimachinery';
 import type { Entry } from '../../cache/entry.ts';
 import type { BodyPiece } from '../../cache/body-piece.ts';
 import type { Served } from '../../registry/served.ts';
 import { bookmarkObject, type JsonForm } from './json-form.ts';
+import { storageClassRows } from './storage-class-rows.ts';
 import type { TableRows } from './table-rows.ts';
 
 export type IncludeObject = 'None' | 'Metadata' | 'Object';
@@ -39,16 +40,17 @@ export function createTableForm(served: Served, rows: TableRows, options: TableO
       priority,
     })),
   );
+  let listRows: Pick<TableRows, 'cells'> | undefined;
   let watchStarted = false;
   const head = (meta: ListMeta, withColumns: boolean): string =>
     `{"kind":"Table","apiVersion":"${apiVersion}","metadata":${JSON.stringify(meta)},"columnDefinitions":${withColumns ? columns : 'null'},"rows":[`;
-  const item = (entry: Entry): BodyPiece[] => {
-    const cells = Buffer.from(`{"cells":${rows.cells(entry, options.now())}`);
+  const row = (entry: Entry, source: Pick<TableRows, 'cells'>): BodyPiece[] => {
+    const cells = Buffer.from(`{"cells":${source.cells(entry, options.now())}`);
     return object === undefined ? [cells, rowWithoutObject] : [cells, rowObject, ...object.one(entry), rowEnd];
   };
   const table = (entry: Entry, withColumns: boolean): BodyPiece[] => [
     Buffer.from(head({ resourceVersion: String(entry.revision) }, withColumns)),
-    ...item(entry),
+    ...row(entry, rows),
     tableEnd,
   ];
   return {
@@ -56,7 +58,10 @@ export function createTableForm(served: Served, rows: TableRows, options: TableO
     // column definitions.
     name: `table ${watches++}`,
     head: (meta) => head(meta, true),
-    item,
+    item(entry) {
+      listRows ??= resource.schema === storageClasses.schema ? storageClassRows(served) : rows;
+      return row(entry, listRows);
+    },
     one: (entry) => table(entry, true),
     event(entry) {
       const first = !watchStarted;

@@ -1,12 +1,15 @@
 import {
   apiServices,
   certificateSigningRequests,
+  deviceTaintRules,
   endpointSlices,
   ingresses,
   ipAddresses,
   priorityClasses,
+  resourceSlices,
   serviceCidrs,
   services,
+  storageClasses,
   validatingWebhookConfigurations,
   type CertificateSigningRequest,
   type Ingress,
@@ -24,6 +27,50 @@ beforeAll(async () => {
   cluster = await startTestApiserver();
 });
 afterAll(() => cluster.close());
+
+test('the taint of a DeviceTaintRule has the time at which it got its effect', async () => {
+  const rules = cluster.client.resource(deviceTaintRules);
+  const rule = (more: object) => ({
+    metadata: { name: 'broken' },
+    spec: { taint: { key: 'a', effect: 'None', ...more } },
+  });
+  const created = await rules.create(rule({}));
+  expect(created.spec.taint.timeAdded).toBe(created.metadata.creationTimestamp);
+  const timeAdded = '2020-01-01T00:00:00Z';
+  await rules.update(rule({ timeAdded }));
+  expect((await rules.update(rule({ timeAdded, value: 'b' }))).spec.taint.timeAdded).toBe(timeAdded);
+  const evicting = await rules.update(rule({ timeAdded, effect: 'NoExecute' }));
+  expect(Date.parse(evicting.spec.taint.timeAdded!)).toBeGreaterThan(Date.parse(timeAdded));
+  expect(evicting.metadata.generation).toBe(4);
+});
+
+test('ResourceSlices can be selected by their pool', async () => {
+  const slices = cluster.client.resource(resourceSlices);
+  for (const name of ['a', 'b']) {
+    const pool = { name: `pool-${name}`, generation: 1, resourceSliceCount: 1 };
+    await slices.create({ metadata: { name }, spec: { driver: 'example.com', allNodes: true, pool } });
+  }
+  expect((await slices.list({ fieldSelector: 'spec.pool.name=pool-b' })).items).toMatchObject([
+    { metadata: { name: 'b' } },
+  ]);
+});
+
+test('a table marks only the default StorageClass that claims get', async () => {
+  const classes = cluster.client.resource(storageClasses);
+  const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
+  for (const name of ['older', 'newer']) await classes.create({ metadata: { name, annotations }, provisioner: 'a' });
+  const names = async () => {
+    const { rows } = await cluster.client.request<{ rows: { cells: unknown[] }[] }>({
+      method: 'GET',
+      path: '/apis/storage.k8s.io/v1/storageclasses',
+      accept: 'application/json;as=Table;g=meta.k8s.io;v=v1',
+    });
+    return rows.map(({ cells }) => cells[0]);
+  };
+  expect(await names()).toEqual(['newer (default)', 'older']);
+  await classes.delete('newer');
+  expect(await names()).toEqual(['older (default)']);
+});
 
 describe('certificate signing requests', () => {
   const requests = () => cluster.client.resource(certificateSigningRequests);

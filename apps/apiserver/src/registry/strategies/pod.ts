@@ -1,4 +1,5 @@
 import { podQosClass, type Container, type Pod } from '@wherry/api';
+import { withDefaultPodLevelResources } from '@wherry/api/defaults';
 import { clone, deepEqual } from '@wherry/apimachinery';
 import type { Strategy, SubresourceStrategy } from '../strategy.ts';
 
@@ -26,8 +27,12 @@ const resize: SubresourceStrategy = {
     const before = clone(old) as Pod;
     const { containers, initContainers } = pod.spec;
     before.spec.containers = resized(containers, before.spec.containers);
-    before.spec.resources = pod.spec.resources;
+    before.spec.resources = pod.spec.resources ?? before.spec.resources;
     before.spec.initContainers = initContainers && resized(initContainers, before.spec.initContainers ?? []);
+    // A pod of an older version can lack defaults. Adding them could change its QoS class, which forbids the resize.
+    const { spec: stored } = old as Pod;
+    if (deepEqual(withDefaultPodLevelResources(stored).resources, stored.resources))
+      before.spec = withDefaultPodLevelResources(before.spec);
     keepRest(pod, before, old as Pod);
   },
   validate: (object, old, rules) => rules.validatePodResize(object as Pod, old as Pod),
@@ -59,6 +64,7 @@ export const podStrategy: Strategy = {
   subresources: { ephemeralcontainers: ephemeralContainers, resize },
   prepareForCreate(object, now) {
     const pod = object as Pod;
+    pod.spec = withDefaultPodLevelResources(pod.spec);
     pod.status = { phase: 'Pending', qosClass: podQosClass(pod) };
     if ((pod.spec.schedulingGates?.length ?? 0) > 0) {
       pod.status.conditions = [
@@ -72,6 +78,11 @@ export const podStrategy: Strategy = {
       ];
     }
   },
+  prepareForUpdate(object, old) {
+    // Clients that do not know this field must not remove it.
+    const { resources } = (old as Pod).spec;
+    if (resources !== undefined) (object as Pod).spec.resources ??= resources;
+  },
   prepareForStatusUpdate(object, old) {
     const pod = object as Pod;
     const before = old as Pod;
@@ -80,8 +91,11 @@ export const podStrategy: Strategy = {
     const status = (pod.status ??= {});
     // The QoS class never changes, even if a kubelet reports another one.
     status.qosClass = before.status?.qosClass ?? status.qosClass;
-    // Clients that do not know this field must not remove it.
+    // Clients that do not know these fields must not remove them.
     status.observedGeneration ??= before.status?.observedGeneration;
+    status.resourceClaimStatuses ??= before.status?.resourceClaimStatuses;
+    status.extendedResourceClaimStatus ??= before.status?.extendedResourceClaimStatus;
+    status.nodeAllocatableResourceClaimStatuses ??= before.status?.nodeAllocatableResourceClaimStatuses;
   },
   graceSeconds(object, requestedSeconds) {
     const pod = object as Pod;

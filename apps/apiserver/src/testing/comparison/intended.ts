@@ -57,6 +57,14 @@ export const intendedDifferences: readonly IntendedDifference[] = [
       /initContainers\[\d+\]\.(restartPolicyRules|resizePolicy)|Pod resize (spec\.resources|spec\.initContainers)|Job update \S*\.resources.* 422 200 /,
   },
   {
+    why: 'rules of 1.37: image volumes of templates, the node of a binding, ranges of capacities, user IDs in a status',
+    pattern: /200 422 .*(image\.reference: Required|target\.name: Invalid|validRange\.)|422 200 .*user\.linux\.uid/,
+  },
+  {
+    why: 'since 1.37, the resources of a pod have more defaults, and an update that omits them keeps them',
+    pattern: /v1 Pod (create|update) spec\.resources/,
+  },
+  {
     why: 'rules for devices that changed after 1.34: the effect None, counters in slices of their own, 16 tolerations',
     pattern: /resource\.k8s\.io.*(effect = "None"|sharedCounters|at most 16 items)/,
   },

@@ -1,4 +1,5 @@
 import type { Schema } from '@wherry/apimachinery';
+import { enabledFieldsOf } from '../maximal.ts';
 
 /**
  * A use of a field that gives a warning: `value` at `path` in a minimal object. `[*]` in the path stands for the first
@@ -74,7 +75,7 @@ export function* walk(schema: Schema, table: Entry | Table, path = ''): Iterable
   const entries = Object.entries(table).flatMap(([names, entry]) => names.split(' ').map((name) => ({ name, entry })));
   const names = entries.map(({ name }) => name);
   // Some strings have a fixed set of values that the schema does not list.
-  const expected = item.type === 'object' ? Object.keys(item.fields) : (values ?? names);
+  const expected = item.type === 'object' ? enabledFieldsOf(item).map(([name]) => name) : (values ?? names);
   for (const name of expected) if (!names.includes(name)) yield { problem: `${path} has no entry for ${name}` };
   const items = schema.type === 'list' ? '[*]' : '';
   const prefix = path === '' ? '' : `${path}${items}.`;

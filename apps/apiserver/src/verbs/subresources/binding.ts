@@ -1,8 +1,9 @@
 import { Binding, type Pod, type PodCondition } from '@wherry/api';
-import { badRequest, clone, conflict, invalid, noSuchPath, success, type FieldError } from '@wherry/apimachinery';
+import { badRequest, clone, conflict, invalid, noSuchPath, success } from '@wherry/apimachinery';
 import { mutate, validate } from '../../admission/chain.ts';
 import type { ServerRegistry } from '../../admission/plugin.ts';
 import { parseBody } from '../../encoding/body.ts';
+import { loadValidation } from '../../registry/load-validation.ts';
 import { formatMetaTime, otherUidError } from '../../registry/object-meta.ts';
 import { findServed } from '../../registry/registry.ts';
 import { cacheKey, type Served } from '../../registry/served.ts';
@@ -47,7 +48,8 @@ async function assign(
   const meta = binding.metadata;
   const request = { ...admissionRequestFor(context, served, 'binding', binding, Binding), name };
   await mutate(registry, request);
-  checkTarget(binding, name);
+  const errors = (await loadValidation()).validateBinding(binding);
+  if (errors.length > 0) throw invalid({ group: '', kind: 'Binding' }, name, errors);
   await validate(registry, request);
   const options = { ...writeOptionsOf(context), subresource: 'binding', raw: true };
   await updateObject(registry, served, cacheKey(served, namespace, name), name, options, (old) => {
@@ -81,19 +83,4 @@ function bound(pod: Pod, binding: Binding, now: Date): Pod {
   // The nominated node is no longer needed. The generation stays the same, because it only counts changes by users.
   pod.status = { ...pod.status, nominatedNodeName: undefined, conditions: [...others, scheduled] };
   return pod;
-}
-
-function checkTarget(binding: Binding, name: string): void {
-  const errors: FieldError[] = [];
-  const { kind, name: node } = binding.target;
-  if (kind !== undefined && kind !== '' && kind !== 'Node') {
-    errors.push({
-      type: 'FieldValueNotSupported',
-      field: 'target.kind',
-      badValue: kind,
-      detail: 'supported values: "Node", "<empty>"',
-    });
-  }
-  if (node === undefined || node === '') errors.push({ type: 'FieldValueRequired', field: 'target.name', detail: '' });
-  if (errors.length > 0) throw invalid({ group: '', kind: 'Binding' }, name, errors);
 }

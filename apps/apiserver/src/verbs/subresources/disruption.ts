@@ -29,11 +29,11 @@ export function decrementBudget(budget: PodDisruptionBudget, podName: string, no
   const status = (next.status ??= {});
   if ((status.observedGeneration ?? 0) < (budget.metadata.generation ?? 0)) throw budgetNotProcessedError(name);
   const allowed = status.disruptionsAllowed ?? 0;
-  if (allowed < 0) throw forbidden(budgets, name, 'pdb disruptions allowed is negative');
+  if (allowed < 0) throw invalidBudgetError(name, 'pdb disruptions allowed is negative');
   const disrupted = { ...status.disruptedPods };
   if (Object.keys(disrupted).length > maxDisruptedPods) {
     const why = 'DisruptedPods map too big - too many evictions not confirmed by PDB controller';
-    throw forbidden(budgets, name, why);
+    throw invalidBudgetError(name, why, 'too many pending evictions not confirmed by PDB controller');
   }
   if (allowed === 0) throw refused(explain(budget));
   status.disruptionsAllowed = allowed - 1;
@@ -51,6 +51,16 @@ export function budgetNotProcessedError(name: string) {
   return refused(`The disruption budget ${name} is still being processed by the server.`, 10);
 }
 
+function invalidBudgetError(name: string, why: string, cause = why) {
+  const { message, status } = forbidden(budgets, name, why);
+  const causes = [{ reason: 'DisruptionBudget', message: `${allowsNoEviction(name)}: ${cause}` }];
+  return statusError(403, 'Forbidden', message, { ...status.details, causes });
+}
+
+function allowsNoEviction(name: string): string {
+  return `The disruption budget ${name} does not allow evicting pods currently`;
+}
+
 function refused(message: string, retryAfterSeconds?: number) {
   const causes = [{ reason: 'DisruptionBudget', message }];
   const text = "Cannot evict pod as it would violate the pod's disruption budget.";
@@ -61,7 +71,7 @@ function explain({ metadata: { name }, status = {} }: PodDisruptionBudget): stri
   const { currentHealthy = 0, desiredHealthy = 0 } = status;
   const condition = getCondition(status.conditions, 'DisruptionAllowed');
   const why = condition?.status === 'False' ? condition.message : '';
-  const plain = `The disruption budget ${name} does not allow evicting pods currently`;
+  const plain = allowsNoEviction(name);
   // Checked first, because the numbers in the status are outdated after a failed sync.
   if (why !== '' && condition?.reason === 'SyncFailed') return `${plain} because it failed sync: ${why}`;
   if (currentHealthy <= desiredHealthy) {

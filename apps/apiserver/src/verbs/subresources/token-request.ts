@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { splitApiVersion, TokenRequest, type BoundObjectReference, type Pod } from '@wherry/api';
+import { dropDisabledFields } from '@wherry/api/defaults';
 import {
   badRequest,
   conflict,
@@ -51,6 +52,7 @@ export async function createTokenRequest(
   spec.expirationSeconds ??= defaultSeconds;
   const admission = admissionRequestFor(context, served, 'token', request, TokenRequest);
   await mutate(registry, admission);
+  context.warnings.push(...dropDisabledFields(TokenRequest, request));
   checkNames(request, namespace, name);
   const entry = served.cache.get(cacheKey(served, namespace, name));
   if (entry === undefined) throw notFound(groupResource(served), name);

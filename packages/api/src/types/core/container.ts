@@ -117,6 +117,7 @@ export const VolumeDevice = object('io.k8s.api.core.v1.VolumeDevice', {
 export type VolumeDevice = Static<typeof VolumeDevice>;
 
 export const VolumeMount = object('io.k8s.api.core.v1.VolumeMount', {
+  bindMountOptions: optional(8, list(string, { listType: 'set' }), 'Options of the mount: nodev, noexec or nosuid.'),
   mountPath: required(3, string, 'Path in the container at which to mount the volume.'),
   mountPropagation: pointer(
     5,

@@ -33,6 +33,15 @@ export const NodeConfigSource = object('io.k8s.api.core.v1.NodeConfigSource', {
 });
 export type NodeConfigSource = Static<typeof NodeConfigSource>;
 
+export const NodePodPreemptionPolicy = object('io.k8s.api.core.v1.NodePodPreemptionPolicy', {
+  disableResizePreemption: optional(
+    1,
+    list(string, { listType: 'set' }),
+    'Names of the components that forbid preemption for the resize of a pod.',
+  ),
+});
+export type NodePodPreemptionPolicy = Static<typeof NodePodPreemptionPolicy>;
+
 export const NodeSpec = object('io.k8s.api.core.v1.NodeSpec', {
   configSource: optional(6, NodeConfigSource, 'Not used. Kubernetes no longer supports dynamic kubelet configuration.'),
   externalID: optional(2, string, 'Deprecated and not used.'),
@@ -42,6 +51,7 @@ export const NodeSpec = object('io.k8s.api.core.v1.NodeSpec', {
     list(string, { listType: 'set', patchStrategy: 'merge' }),
     'CIDR ranges for the IP addresses of pods on the node, at most one for each IP family.',
   ),
+  podPreemptionPolicy: optional(8, NodePodPreemptionPolicy, 'Limits the preemption of pods on the node.'),
   providerID: optional(3, string, 'ID of the node at the cloud provider, in the format <provider>://<id>.'),
   taints: optional(
     5,
@@ -120,6 +130,7 @@ export const NodeSystemInfo = object('io.k8s.api.core.v1.NodeSystemInfo', {
   machineID: required(1, string, 'Machine ID from /etc/machine-id.'),
   operatingSystem: required(9, string, 'Operating system: linux or windows.'),
   osImage: required(5, string, 'Name of the operating system from /etc/os-release.'),
+  runningInUserNamespace: pointer(12, boolean, 'Whether the kubelet runs in a user namespace.'),
   swap: optional(11, NodeSwapStatus, 'Swap space of the node.'),
   systemUUID: required(2, string, 'UUID of the machine from its firmware.'),
 });

@@ -24,6 +24,7 @@ import {
   PersistentVolumeMode,
 } from '../enums.ts';
 import { renumbered } from '../numbering.ts';
+import { VolumeHealthStatus } from '../volume-health.ts';
 import { TypedLocalObjectReference, TypedObjectReference } from './references.ts';
 
 export const VolumeResourceRequirements = object('io.k8s.api.core.v1.VolumeResourceRequirements', {
@@ -117,6 +118,7 @@ export const PersistentVolumeClaimStatus = object('io.k8s.api.core.v1.Persistent
     string,
     'Name of the VolumeAttributesClass that the volume currently has.',
   ),
+  healthStatus: optional(10, VolumeHealthStatus, 'Problems of the volume that its driver reports.'),
   modifyVolumeStatus: optional(9, ModifyVolumeStatus, 'Progress of changing the attributes of the volume.'),
   phase: optional(1, PersistentVolumeClaimPhase, 'Phase of the claim: Pending, Bound or Lost.'),
 });

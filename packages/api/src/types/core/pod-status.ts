@@ -15,6 +15,7 @@ import {
   type Static,
 } from '@wherry/apimachinery';
 import { PodPhase, PodQOSClass, Signal } from '../enums.ts';
+import { PodVolumeHealth } from '../volume-health.ts';
 import { ResourceRequirements } from './container.ts';
 
 export const PodCondition = object('io.k8s.api.core.v1.PodCondition', {
@@ -171,10 +172,47 @@ export const HostIP = object('io.k8s.api.core.v1.HostIP', {
 });
 export type HostIP = Static<typeof HostIP>;
 
+export const NodeAllocatableMappedResources = object('io.k8s.api.core.v1.NodeAllocatableMappedResources', {
+  name: required(1, string, 'Name of the resource, such as cpu.'),
+  quantity: required(2, quantity, 'Reserved amount.'),
+});
+export type NodeAllocatableMappedResources = Static<typeof NodeAllocatableMappedResources>;
+
+export const NodeAllocatableOverheadResources = object('io.k8s.api.core.v1.NodeAllocatableOverheadResources', {
+  name: required(1, string, 'Name of the resource, such as cpu.'),
+  perContainer: optional(3, quantity, 'Amount for each container that uses the claim.'),
+  perPod: optional(2, quantity, 'Amount for each pod that uses the claim.'),
+});
+export type NodeAllocatableOverheadResources = Static<typeof NodeAllocatableOverheadResources>;
+
 export const NodeAllocatableResourceClaimStatus = object('io.k8s.api.core.v1.NodeAllocatableResourceClaimStatus', {
   containers: optional(2, list(string, { listType: 'set' }), 'Names of the containers that use the claim.'),
+  mapping: optional(
+    4,
+    list(NodeAllocatableMappedResources, {
+      listType: 'map',
+      mapKeys: ['name'],
+      patchStrategy: 'merge',
+      patchMergeKey: 'name',
+    }),
+    'Resources of the node that the devices stand for.',
+  ),
+  overhead: optional(
+    5,
+    list(NodeAllocatableOverheadResources, {
+      listType: 'map',
+      mapKeys: ['name'],
+      patchStrategy: 'merge',
+      patchMergeKey: 'name',
+    }),
+    'Resources of the node that the use of the devices costs.',
+  ),
   resourceClaimName: required(1, string, 'Name of the ResourceClaim.'),
-  resources: required(3, map(quantity), 'Resources of the node that the claim reserves.'),
+  resources: required(
+    3,
+    map(quantity),
+    'Resources of the node that the claim reserves. Upstream has removed it in 1.37.',
+  ),
 });
 export type NodeAllocatableResourceClaimStatus = Static<typeof NodeAllocatableResourceClaimStatus>;
 
@@ -262,6 +300,11 @@ export const PodStatus = object(
     ),
     resources: optional(20, ResourceRequirements, 'Requests and limits that apply to the pod as a whole.'),
     startTime: pointer(7, time, 'Time at which the kubelet accepted the pod, before it pulled images.'),
+    volumeHealth: optional(
+      22,
+      list(PodVolumeHealth, { listType: 'map', mapKeys: ['name'] }),
+      'Problems of the volumes, as the node sees them.',
+    ),
   },
   { doc: 'Most recently observed state of a pod.' },
 );

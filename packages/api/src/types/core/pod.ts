@@ -75,6 +75,16 @@ export const PodResourceClaim = object('io.k8s.api.core.v1.PodResourceClaim', {
 });
 export type PodResourceClaim = Static<typeof PodResourceClaim>;
 
+export const EvictionResponder = object(
+  'io.k8s.api.core.v1.EvictionResponder',
+  {
+    name: required(1, string, 'Name of the controller, with a domain as its prefix.'),
+    priority: required(2, int32, 'Determines the order in which the responders act.'),
+  },
+  { mapType: 'atomic' },
+);
+export type EvictionResponder = Static<typeof EvictionResponder>;
+
 export const PodSpec = object(
   'io.k8s.api.core.v1.PodSpec',
   {
@@ -109,6 +119,11 @@ export const PodSpec = object(
       34,
       list(EphemeralContainer, { listType: 'map', mapKeys: ['name'], patchStrategy: 'merge', patchMergeKey: 'name' }),
       'Containers that were added to the running pod for debugging, for example with "kubectl debug".',
+    ),
+    evictionResponders: optional(
+      44,
+      list(EvictionResponder, { listType: 'map', mapKeys: ['name'], patchStrategy: 'merge', patchMergeKey: 'name' }),
+      'Controllers that act on a request to evict the pod.',
     ),
     hostAliases: optional(
       23,

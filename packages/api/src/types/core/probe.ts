@@ -10,7 +10,7 @@ import {
   string,
   type Static,
 } from '@wherry/apimachinery';
-import { Signal, URIScheme } from '../enums.ts';
+import { GRPCProbeMode, HTTPProtocol, Signal, URIScheme } from '../enums.ts';
 import { inlineMessage } from '../numbering.ts';
 
 export const ExecAction = object('io.k8s.api.core.v1.ExecAction', {
@@ -29,6 +29,7 @@ export const HTTPGetAction = object('io.k8s.api.core.v1.HTTPGetAction', {
   httpHeaders: optional(5, list(HTTPHeader, { listType: 'atomic' }), 'HTTP headers to send with the request.'),
   path: optional(1, string, 'Path of the request.'),
   port: required(2, intOrString, 'Number or name of the port to connect to.'),
+  protocol: pointer(6, HTTPProtocol, 'Version of HTTP: HTTP1, or HTTP2 without TLS.'),
   scheme: optional(4, URIScheme, 'Scheme of the request: HTTP (the default) or HTTPS.'),
 });
 export type HTTPGetAction = Static<typeof HTTPGetAction>;
@@ -64,6 +65,7 @@ export const Lifecycle = object('io.k8s.api.core.v1.Lifecycle', {
 export type Lifecycle = Static<typeof Lifecycle>;
 
 export const GRPCAction = object('io.k8s.api.core.v1.GRPCAction', {
+  mode: pointer(3, GRPCProbeMode, 'Whether the connection is encrypted: Plaintext or TLS.'),
   port: required(1, int32, 'Port number of the gRPC service.'),
   service: pointer(2, string, 'Name of the service to check, which is sent in the health check request.'),
 });

@@ -1,6 +1,7 @@
 import {
   boolean,
   int32,
+  int64,
   object,
   optional,
   pointer,
@@ -83,6 +84,7 @@ export const KeyToPath = object('io.k8s.api.core.v1.KeyToPath', {
   key: required(1, string, 'Key to write to a file.'),
   mode: pointer(3, int32, 'Permission bits of the file. Defaults to defaultMode of the volume.'),
   path: required(2, string, 'Relative path of the file in the volume.'),
+  user: pointer(4, int64, 'ID of the user who owns the file. The default is defaultUser of the volume.'),
 });
 export type KeyToPath = Static<typeof KeyToPath>;
 

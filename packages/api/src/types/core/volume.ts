@@ -44,6 +44,7 @@ export const DownwardAPIVolumeFile = object('io.k8s.api.core.v1.DownwardAPIVolum
   mode: pointer(4, int32, 'Permissions of the file. The default is defaultMode of the volume.'),
   path: required(1, string, 'Relative path of the file in the volume.'),
   resourceFieldRef: optional(3, ResourceFieldSelector, 'Request or limit of a container that is written to the file.'),
+  user: pointer(5, int64, 'ID of the user who owns the file. The default is defaultUser of the volume.'),
 });
 export type DownwardAPIVolumeFile = Static<typeof DownwardAPIVolumeFile>;
 
@@ -53,6 +54,7 @@ export const ClusterTrustBundleProjection = object('io.k8s.api.core.v1.ClusterTr
   optional: pointer(5, boolean, 'Whether the ClusterTrustBundle may be missing.'),
   path: required(4, string, 'Relative path of the file in the volume.'),
   signerName: pointer(2, string, 'Selects all ClusterTrustBundles of this signer.'),
+  user: pointer(6, int64, 'ID of the user who owns the file. The default is defaultUser of the volume.'),
 });
 export type ClusterTrustBundleProjection = Static<typeof ClusterTrustBundleProjection>;
 
@@ -87,6 +89,7 @@ export const PodCertificateProjection = object('io.k8s.api.core.v1.PodCertificat
   keyType: required(2, string, 'Type of the private key, such as ED25519 or ECDSAP256.'),
   maxExpirationSeconds: pointer(3, int32, 'Maximum lifetime of the certificate in seconds.'),
   signerName: required(1, string, 'Name of the signer that issues the certificate.'),
+  user: pointer(8, int64, 'ID of the user who owns the files. The default is defaultUser of the volume.'),
   userAnnotations: optional(7, map(string), 'Additional information for the signer.'),
 });
 export type PodCertificateProjection = Static<typeof PodCertificateProjection>;
@@ -110,6 +113,7 @@ export const ServiceAccountTokenProjection = object('io.k8s.api.core.v1.ServiceA
     'Requested lifetime of the token in seconds. The kubelet renews the token before it expires.',
   ),
   path: required(3, string, 'Relative path of the file in the volume.'),
+  user: pointer(4, int64, 'ID of the user who owns the file. The default is defaultUser of the volume.'),
 });
 export type ServiceAccountTokenProjection = Static<typeof ServiceAccountTokenProjection>;
 
@@ -125,6 +129,7 @@ export type VolumeProjection = Static<typeof VolumeProjection>;
 
 export const ConfigMapVolumeSource = object('io.k8s.api.core.v1.ConfigMapVolumeSource', {
   defaultMode: pointer(3, int32, 'Permission bits of the files. Defaults to 0644.'),
+  defaultUser: pointer(5, int64, 'ID of the user who owns the files.'),
   items: optional(
     2,
     list(KeyToPath, { listType: 'atomic' }),
@@ -146,6 +151,7 @@ export type CSIVolumeSource = Static<typeof CSIVolumeSource>;
 
 export const DownwardAPIVolumeSource = object('io.k8s.api.core.v1.DownwardAPIVolumeSource', {
   defaultMode: pointer(2, int32, 'Permission bits of the files. Defaults to 0644.'),
+  defaultUser: pointer(3, int64, 'ID of the user who owns the files.'),
   items: optional(
     1,
     list(DownwardAPIVolumeFile, { listType: 'atomic' }),
@@ -160,6 +166,7 @@ export const EmptyDirVolumeSource = object('io.k8s.api.core.v1.EmptyDirVolumeSou
     string,
     'Storage medium: empty for the disk of the node (the default), or Memory for a file system in memory (tmpfs).',
   ),
+  mode: pointer(3, int32, 'Permission bits of the directory.'),
   sizeLimit: pointer(2, quantity, 'Maximum size of the volume.'),
 });
 export type EmptyDirVolumeSource = Static<typeof EmptyDirVolumeSource>;
@@ -198,6 +205,7 @@ export type NFSVolumeSource = Static<typeof NFSVolumeSource>;
 
 export const ProjectedVolumeSource = object('io.k8s.api.core.v1.ProjectedVolumeSource', {
   defaultMode: pointer(2, int32, 'Permission bits of the files. Defaults to 0644.'),
+  defaultUser: pointer(3, int64, 'ID of the user who owns the files.'),
   sources: optional(
     1,
     list(VolumeProjection, { listType: 'atomic' }),
@@ -208,6 +216,7 @@ export type ProjectedVolumeSource = Static<typeof ProjectedVolumeSource>;
 
 export const SecretVolumeSource = object('io.k8s.api.core.v1.SecretVolumeSource', {
   defaultMode: pointer(3, int32, 'Permission bits of the files. Defaults to 0644.'),
+  defaultUser: pointer(5, int64, 'ID of the user who owns the files.'),
   items: optional(
     2,
     list(KeyToPath, { listType: 'atomic' }),

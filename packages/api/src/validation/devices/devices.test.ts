@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { resourceClaims, resourceSlices } from '../../resources/devices.ts';
-import { createErrors, updateErrors } from '../../testing/validation.ts';
+import { deviceTaintRules, resourceClaims, resourceSlices } from '../../resources/devices.ts';
+import { createErrors, statusErrors, updateErrors } from '../../testing/validation.ts';
 
 const claim = (...requests: object[]) => ({
   metadata: { name: 'c', namespace: 'default' },
@@ -29,5 +29,39 @@ test('a resource slice selects its nodes in exactly one way', () => {
   expect(createErrors(resourceSlices, slice({ nodeName: 'n1' }))).toEqual([]);
   expect(createErrors(resourceSlices, slice({}))).toEqual([
     'spec: Required value: exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required',
+  ]);
+});
+
+test('a range with steps has only amounts between 0 and the largest int64', () => {
+  const errors = (validRange: object) => {
+    const capacity = { memory: { value: '100E', requestPolicy: { default: '1', validRange } } };
+    const devices = [{ name: 'a', allowMultipleAllocations: true, capacity }];
+    const spec = { driver: 'a', allNodes: true, pool: { name: 'p', resourceSliceCount: 1 }, devices };
+    return createErrors(resourceSlices, { metadata: { name: 's' }, spec }).map(
+      (error) => error.split('validRange.')[1],
+    );
+  };
+  expect(errors({ min: '0', step: '1' })).toEqual([]);
+  expect(errors({ min: '-1', max: '10E', step: '1' })).toEqual([
+    'min: Invalid value: "-1": must be greater than or equal to 0',
+    'max: Invalid value: "10E": must not be larger than 9223372036854775807',
+  ]);
+  expect(errors({ min: '2' })).toEqual(['default: Invalid value: "1": default is less than min: 2']);
+});
+
+test('a DeviceTaintRule needs a valid selector and taint, and has at most eight conditions', () => {
+  const rule = { metadata: { name: 'r' }, spec: { taint: { key: 'a', effect: 'None' } } };
+  expect(createErrors(deviceTaintRules, rule)).toEqual([]);
+  const spec = { deviceSelector: { driver: '_', pool: '', device: 'A' }, taint: { key: 'a' } };
+  expect(createErrors(deviceTaintRules, { ...rule, spec }).map((error) => error.split(':')[0])).toEqual([
+    'spec.deviceSelector.driver',
+    'spec.deviceSelector.pool',
+    'spec.deviceSelector.device',
+    'spec.taint.effect',
+  ]);
+  const condition = { status: 'True', reason: 'Test', lastTransitionTime: '2024-01-01T00:00:00Z' };
+  const conditions = Array.from({ length: 9 }, (_, index) => ({ ...condition, type: `Type${index}` }));
+  expect(statusErrors(deviceTaintRules, { ...rule, status: { conditions } })).toEqual([
+    'status.conditions: Too many: 9: must have at most 8 items',
   ]);
 });

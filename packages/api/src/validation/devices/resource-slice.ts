@@ -47,6 +47,7 @@ const maxAttributesAndCapacities = 32;
 const maxAttributeBytes = 64;
 const maxTaints = 16;
 const maxValidValues = 10;
+const maxInt64 = '9223372036854775807';
 
 type Spec = ResourceSlice['spec'];
 
@@ -168,7 +169,7 @@ function* validateAttribute(attribute: DeviceAttribute, field: string): FieldErr
   yield* invalidIf(version !== undefined && !semanticVersion.test(version), `${field}.version`, version, detail);
 }
 
-function* validateDeviceTaint({ key, value = '', effect }: DeviceTaint, field: string): FieldErrors {
+export function* validateDeviceTaint({ key, value = '', effect }: DeviceTaint, field: string): FieldErrors {
   yield* validateQualifiedName(key, `${field}.key`);
   yield* invalidWithMessages(isLabelValue(value), value, `${field}.value`);
   yield* validateRequiredEnum(effect, deviceTaintEffects, `${field}.effect`);
@@ -234,11 +235,11 @@ function* validateRange(
   const max = nano(range.max ?? capacity);
   const total = nano(capacity);
   yield* invalidIf(min > total, `${field}.min`, range.min, `min is larger than capacity value: ${capacity}`);
-  yield* invalidIf(nano(amount) < min, `${field}.min`, amount, `default is less than min: ${range.min}`);
+  yield* invalidIf(nano(amount) < min, `${field}.default`, amount, `default is less than min: ${range.min}`);
   if (range.max !== undefined) {
     yield* invalidIf(min > max, `${field}.max`, range.min, `min is larger than max: ${range.max}`);
     yield* invalidIf(max > total, `${field}.max`, range.max, `max is larger than capacity value: ${capacity}`);
-    yield* invalidIf(nano(amount) > max, `${field}.max`, amount, `default is more than max: ${range.max}`);
+    yield* invalidIf(nano(amount) > max, `${field}.default`, amount, `default is more than max: ${range.max}`);
   }
   if (range.step === undefined) return;
   const step = nano(range.step);
@@ -246,6 +247,10 @@ function* validateRange(
   if (step <= 0n) yield fieldInvalid(path, range.step, 'must be greater than zero');
   else {
     yield* invalidIf(min + step > total, path, range.step, `one step is larger than capacity value: ${capacity}`);
+    for (const [name, value = '0'] of Object.entries({ default: amount, ...range })) {
+      yield* invalidIf(nano(value) < 0n, `${field}.${name}`, value, 'must be greater than or equal to 0');
+      yield* invalidIf(nano(value) > nano(maxInt64), `${field}.${name}`, value, `must not be larger than ${maxInt64}`);
+    }
     for (const value of [amount, range.max ?? range.min]) {
       const detail = `value is not a multiple of a given step (${range.step}) from (${range.min})`;
       yield* invalidIf((nano(value) - min) % step !== 0n, path, value, detail);

@@ -3,12 +3,9 @@ import {
   fieldForbidden,
   fieldInvalid,
   fieldNotSupported,
-  formatQuantity,
   isQualifiedName,
-  quantityFromMilliValue,
-  quantityFromValue,
 } from '@wherry/apimachinery';
-import { podLimits, podRequests, type PodResources } from '../../logic/pod-requests.ts';
+import { containerTotals } from '../../logic/container-totals.ts';
 import type { PodSpec } from '../../types/core/pod.ts';
 import { invalidWithMessages, type FieldErrors } from '../rules.ts';
 import { validateResourceRequirements } from '../resource-requirements.ts';
@@ -44,14 +41,13 @@ function* validatePodLevelResourceName(name: string, field: string): FieldErrors
  */
 function* validateAggregates(spec: PodSpec, field: string): FieldErrors {
   const { requests = {}, limits = {} } = spec.resources ?? {};
-  const pod = { metadata: { name: '' }, spec: { ...spec, resources: undefined, overhead: undefined } };
-  for (const [name, total] of Object.entries(quantitiesOf(podRequests(pod)))) {
+  for (const [name, total] of Object.entries(containerTotals(spec, 'requests'))) {
     const request = requests[name];
     if (request === undefined || compareQuantities(total, request) <= 0) continue;
     const detail = `must be greater than or equal to aggregate container requests of ${total}`;
     yield fieldInvalid(`${field}.requests[${name}]`, request, detail);
   }
-  for (const [name, total] of Object.entries(quantitiesOf(podLimits(pod)))) {
+  for (const [name, total] of Object.entries(containerTotals(spec, 'limits'))) {
     const limit = limits[name];
     if (!name.startsWith(hugePagesPrefix) || limit === undefined || compareQuantities(total, limit) <= 0) continue;
     const detail = `must be greater than or equal to aggregate container limits of ${total}`;
@@ -72,13 +68,4 @@ function* validateContainerLimits({ containers, resources }: PodSpec, field: str
       yield fieldInvalid(path, limit, `must be less than or equal to pod limits of ${podLimit}`);
     }
   }
-}
-
-function quantitiesOf({ cpuMilli, memoryBytes, other }: PodResources): Record<string, string> {
-  const inBytes = (value: number): string => formatQuantity(quantityFromValue(value, 'BinarySI'));
-  return {
-    cpu: formatQuantity(quantityFromMilliValue(cpuMilli)),
-    memory: inBytes(memoryBytes),
-    ...Object.fromEntries(Object.entries(other).map(([name, value]) => [name, inBytes(value)])),
-  };
 }

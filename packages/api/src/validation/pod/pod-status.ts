@@ -17,6 +17,9 @@ import {
 import { validatePodAnnotationsUpdate } from './annotations.ts';
 import { validateUnixId } from './security-context.ts';
 
+/** The user of an image can have a higher ID than runAsUser allows. */
+const maxLinuxUid = 2 ** 32 - 1;
+
 export function* validatePodStatusUpdate(pod: Pod, old: Pod): FieldErrors {
   const status = pod.status ?? {};
   yield* validatePodAnnotationsUpdate(pod.metadata.annotations, old.metadata.annotations);
@@ -67,7 +70,7 @@ function* validateContainerStatus(
   field: string,
 ): FieldErrors {
   const { uid, gid, supplementalGroups = [] } = user?.linux ?? {};
-  yield* validateUnixId(uid, `${field}.user.linux.uid`);
+  yield* validateUnixId(uid, `${field}.user.linux.uid`, maxLinuxUid);
   yield* validateUnixId(gid, `${field}.user.linux.gid`);
   for (const [index, id] of supplementalGroups.entries())
     yield* validateUnixId(id, `${field}.user.linux.supplementalGroups[${index}]`);

@@ -11,7 +11,7 @@ import type { Container } from '../../types/core/container.ts';
 import type { Pod, PodSpec } from '../../types/core/pod.ts';
 import type { Toleration } from '../../types/core/scheduling.ts';
 import type { Volume } from '../../types/core/volume.ts';
-import { inclusiveRangeMessage, maxInt32, validateRequired, type FieldErrors } from '../rules.ts';
+import { inclusiveRangeMessage, maxInt32, type FieldErrors } from '../rules.ts';
 import { formatSpecDifference } from '../spec-difference.ts';
 import { asNewerRule } from '../stored-errors.ts';
 import {
@@ -54,12 +54,11 @@ function* validatePod({ metadata, spec }: Pod): FieldErrors {
   yield* validateImageWhitespace(spec.initContainers, 'spec.initContainers');
 }
 
-/** Validates the parts of volumes that a template may leave open, or that depend on the name of the pod. */
+/** Validates the parts of volumes that depend on the name of the pod. */
 function* validatePodVolumes(podName: string, volumes: readonly Volume[]): FieldErrors {
   const ephemeralClaims = new Set(volumes.filter(({ ephemeral }) => ephemeral).map(({ name }) => `${podName}-${name}`));
-  for (const [index, { name, image, ephemeral, persistentVolumeClaim: claim }] of volumes.entries()) {
+  for (const [index, { name, ephemeral, persistentVolumeClaim: claim }] of volumes.entries()) {
     const path = `spec.volumes[${index}]`;
-    if (image !== undefined) yield* validateRequired(image.reference, `${path}.image.reference`);
     if (claim !== undefined && ephemeralClaims.has(claim.claimName)) {
       const detail = 'must not reference a PVC that gets created for an ephemeral volume';
       yield fieldInvalid(`${path}.persistentVolumeClaim.claimName`, claim.claimName, detail);

@@ -11,7 +11,7 @@ import {
 import { isSidecar, podQosClass } from '../../logic/pod-requests.ts';
 import type { Container, ResourceRequirements } from '../../types/core/container.ts';
 import type { Binding, Pod, PodSpec } from '../../types/core/pod.ts';
-import type { FieldErrors } from '../rules.ts';
+import { validateDns1123Subdomain, type FieldErrors } from '../rules.ts';
 import { formatSpecDifference } from '../spec-difference.ts';
 import { errorsAddedByUpdate } from '../stored-errors.ts';
 import { mirrorPodAnnotation } from './annotations.ts';
@@ -191,6 +191,7 @@ export function validateBinding({ target }: Binding): FieldError[] {
   const errors: FieldError[] = [];
   if (target.kind && target.kind !== 'Node')
     errors.push(fieldNotSupported('target.kind', target.kind, ['Node', '<empty>']));
-  if (!target.name) errors.push(fieldRequired('target.name'));
+  if (target.name) errors.push(...validateDns1123Subdomain(target.name, 'target.name'));
+  else errors.push(fieldRequired('target.name'));
   return errors;
 }

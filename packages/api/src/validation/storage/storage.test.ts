@@ -93,7 +93,7 @@ test('volume attachments are immutable and have one source', () => {
     status: { attached: false, attachError: { message: 'x'.repeat(1025), errorCode: -1 } },
   });
   expect(statusErrors(volumeAttachments, failed)).toEqual([
-    'status.attachError.message: Too long: may not be more than 262144 bytes',
+    'status.attachError.message: Too long: may not be more than 1024 bytes',
     'status.attachError.errorCode: Invalid value: -1: must be between 0 and 2147483647, inclusive',
   ]);
 });

@@ -62,13 +62,9 @@ function* validateVolumeAttachmentSource(
   }
 }
 
-/**
- * Validates the error of an attachment. Like upstream's, the error message names the wrong limit: that of
- * attachmentMetadata.
- */
 function* validateVolumeError(error: VolumeError | undefined, field: string): FieldErrors {
   if (byteLength(error?.message ?? '') > maxVolumeErrorBytes)
-    yield fieldTooLong(`${field}.message`, maxAttachmentMetadataBytes);
+    yield fieldTooLong(`${field}.message`, maxVolumeErrorBytes);
   const code = error?.errorCode;
   if (code !== undefined && code < 0)
     yield fieldInvalid(`${field}.errorCode`, code, inclusiveRangeMessage(0, maxInt32));

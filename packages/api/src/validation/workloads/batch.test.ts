@@ -144,6 +144,18 @@ describe('jobs', () => {
     ]);
   });
 
+  test('the scheduling fields of a job that has run are mutable once it is suspended and has no pods', () => {
+    const moved = job({ suspend: true, template: { ...template, spec: { ...pod, nodeSelector: { zone: 'b' } } } });
+    const errors = (more: object) => {
+      const status = { startTime: '2024-01-01T00:00:00Z', ...more };
+      return updateErrors(jobs, { ...job({ suspend: true }), status }, { ...moved, status });
+    };
+    const conditions = [{ type: 'Suspended', status: 'True' }];
+    expect(errors({ conditions })).toEqual([]);
+    for (const status of [{}, { conditions, active: 1 }])
+      expect(errors(status)).toEqual([expect.stringContaining('field is immutable')]);
+  });
+
   test('counts and terminal conditions of the status cannot be reverted', () => {
     const condition = (...types: string[]): object => ({ conditions: types.map((type) => ({ type, status: 'True' })) });
     const times = { startTime: '2024-01-01T00:00:00Z', completionTime: '2024-01-01T00:01:00Z' };

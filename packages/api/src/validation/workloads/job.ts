@@ -7,6 +7,7 @@ import {
   isDns1123Label,
   matchesLabelSelector,
 } from '@wherry/apimachinery';
+import { getCondition } from '../../logic/conditions.ts';
 import type { Job, JobSpec } from '../../types/batch.ts';
 import type { PodTemplateSpec } from '../../types/core/pod.ts';
 import { validateImmutable, validateLabelSelector } from '../metadata.ts';
@@ -183,10 +184,12 @@ function* validateCompletionsUpdate(spec: JobSpec, old: JobSpec): FieldErrors {
 
 /**
  * Returns the old pod template with the new values of its mutable fields. Scheduling fields and resources are mutable
- * while a Job is suspended and has never started.
+ * while a Job is suspended, if it has never started or its pods have stopped.
  */
 function withMutableTemplateFields({ spec: { template } }: Job, { spec, status }: Job): PodTemplateSpec {
-  if (spec.suspend !== true || status?.startTime !== undefined) return spec.template;
+  const hasStopped = getCondition(status?.conditions, 'Suspended')?.status === 'True' && !status?.active;
+  const isIdle = status?.startTime === undefined || hasStopped;
+  if (spec.suspend !== true || !isIdle) return spec.template;
   const old = clone(spec.template);
   const newSpec = template.spec;
   const node = newSpec.affinity?.nodeAffinity;

@@ -60,6 +60,13 @@ test('a map can have 30,000 keys', async () => {
   expect(Object.keys((value as { data: object }).data)).toHaveLength(30_000);
 });
 
+test('a key can follow a large value, and only a key that is long itself is rejected', async () => {
+  const spec = `spec:\n${many(1_500, (i) => `  k${i}: v`)}\n`;
+  expect((await readYaml(`${spec}status: {}`)).value).toMatchObject({ spec: { k1499: 'v' }, status: {} });
+  expect((await readYaml(many(1_500, (i) => `k${i}: v`))).value).toMatchObject({ k1499: 'v' });
+  await expect(readYaml(`${spec}${'k'.repeat(1_025)}: v`)).rejects.toThrow('at most 1024 chars');
+});
+
 test('an anchor can be used any number of times, and each use is a copy', async () => {
   const { value } = await readYaml(`- &a { b: [1] }\n${many(500, () => '- *a')}\n- { <<: *a, c: 2 }`);
   const list = value as { b: number[] }[];

@@ -89,7 +89,10 @@ class StepwiseComposer {
     const nodes: unknown[] = [];
     let from = 0;
     let size = 0;
-    for (const [index, { key, value }] of items.entries()) {
+    for (const [index, { start, key, value }] of items.entries()) {
+      // The library measures a key from the token before it, which may be taken out. An empty token marks its start.
+      if (collection.type === 'block-map' && key && start.length === 0)
+        start.push({ type: 'space', offset: key.offset, indent: collection.indent, source: '' });
       size += 1 + (CST.isCollection(value) ? yield* this.#shrink(value) : 0);
       if (CST.isCollection(key)) size += yield* this.#shrink(key);
       if (size < stepItems && (from === 0 || index < items.length - 1)) continue;

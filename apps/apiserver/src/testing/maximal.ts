@@ -1,3 +1,4 @@
+import { CSINodeStatus } from '@wherry/api';
 import { disabledGateOf } from '@wherry/api/defaults';
 import type { Field, ObjectSchema, Schema } from '@wherry/apimachinery';
 import { discriminators, unions } from './maximal-unions.ts';
@@ -36,9 +37,11 @@ function objectOf(schema: ObjectSchema, variant: number, above: readonly string[
   return result;
 }
 
-/** Returns the fields that the apiserver does not drop. */
+/** Returns the fields that the apiserver does not drop. It drops all that is in the status of a CSINode. */
 export function enabledFieldsOf(schema: ObjectSchema): [name: string, field: Field][] {
-  return Object.entries(schema.fields).filter(([name]) => disabledGateOf(schema, name) === undefined);
+  return Object.entries(schema.fields).filter(
+    ([name, field]) => disabledGateOf(schema, name) === undefined && field.schema !== CSINodeStatus,
+  );
 }
 
 /** Returns the value of the discriminator for a field of its union. */

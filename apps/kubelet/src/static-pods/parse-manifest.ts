@@ -21,7 +21,7 @@ export function parseManifest(text: string, nodeName: string): Pod {
   }
   const { object, errors, strict } = decode(pods.schema, clone(document));
   if (errors.length + strict.length > 0) throw new Error([...errors, ...strict].join(', '));
-  const dropped = dropDisabledFields(pods.schema, object);
+  const dropped = dropDisabledFields(pods.schema, object as Pod);
   if (dropped.length > 0) throw new Error(`the pod would lose fields: ${dropped.join('; ')}`);
   const { metadata, spec } = object as Pod;
   if (!metadata.name) throw new Error('metadata.name: Required value');

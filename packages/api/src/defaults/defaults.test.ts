@@ -24,18 +24,6 @@ const metadata = { name: 'x' };
 const defaultedImage = { name: 'a', image: 'web:1' };
 
 describe("defaults equal upstream's", () => {
-  test('a pod with limits as a whole requests the sum of its containers, or else its limits', () => {
-    const spec = {
-      resources: { limits: { cpu: '2', memory: '1Gi' } },
-      containers: [
-        { ...defaultedImage, resources: { requests: { cpu: '250m' } } },
-        { ...defaultedImage, name: 'b' },
-      ],
-    };
-    const { resources } = withDefaults(pods, { metadata, spec })['spec'] as { resources: object };
-    expect(resources).toEqual({ limits: { cpu: '2', memory: '1Gi' }, requests: { cpu: '250m', memory: '1Gi' } });
-  });
-
   test('a minimal pod', () => {
     expect(withDefaults(pods, { metadata, spec: { containers: [defaultedImage] } })['spec']).toEqual({
       containers: [

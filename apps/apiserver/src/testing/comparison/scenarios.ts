@@ -20,12 +20,20 @@ const ownKinds: Readonly<Record<string, readonly [ObjectSchema, Json]>> = {
   token: [TokenRequest, { spec: { audiences: ['a'], expirationSeconds: 3600 } }],
 };
 const container = { name: 'c', image: 'image' };
+/** The apiserver of 1.34 has no stable version of these kinds. */
+const newerKinds = new Set([
+  'ClusterTrustBundle',
+  'DeviceTaintRule',
+  'PodCertificateRequest',
+  'StorageVersionMigration',
+]);
 
 /** Returns valid requests for all kinds and their subresources, which together use every field. */
 export function* scenarios(): Iterable<GeneratedScenario> {
   for (const resource of resources as readonly Resource[]) {
     // Bindings are compared as a subresource of pods.
     if (resource.verbs?.includes('create') === false || resource.kind === 'Binding') continue;
+    if (newerKinds.has(resource.kind)) continue;
     const about = { type: typeOf(resource), schema: resource.schema };
     for (const [index, [object, isSpecial]] of objectsOf(resource).entries()) {
       const { status, ...withoutStatus } = object;

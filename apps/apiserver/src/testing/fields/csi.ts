@@ -55,7 +55,6 @@ export const csiTables = {
   'storage.k8s.io/v1 CSIDriver': csiDriver,
   'storage.k8s.io/v1 CSINode': {
     ...common,
-    status: {},
     spec: { drivers: { allocatable: { count: limits }, name: limits, 'nodeID topologyKeys': forSidecars } },
   },
   'storage.k8s.io/v1 CSIStorageCapacity': {

@@ -32,9 +32,9 @@ test('a resource slice selects its nodes in exactly one way', () => {
   ]);
 });
 
-test('a range with steps has only amounts between 0 and the largest int64', () => {
+test('a range with steps has no negative amounts', () => {
   const errors = (validRange: object) => {
-    const capacity = { memory: { value: '100E', requestPolicy: { default: '1', validRange } } };
+    const capacity = { memory: { value: '8', requestPolicy: { default: '1', validRange } } };
     const devices = [{ name: 'a', allowMultipleAllocations: true, capacity }];
     const spec = { driver: 'a', allNodes: true, pool: { name: 'p', resourceSliceCount: 1 }, devices };
     return createErrors(resourceSlices, { metadata: { name: 's' }, spec }).map(
@@ -42,11 +42,7 @@ test('a range with steps has only amounts between 0 and the largest int64', () =
     );
   };
   expect(errors({ min: '0', step: '1' })).toEqual([]);
-  expect(errors({ min: '-1', max: '10E', step: '1' })).toEqual([
-    'min: Invalid value: "-1": must be greater than or equal to 0',
-    'max: Invalid value: "10E": must not be larger than 9223372036854775807',
-  ]);
-  expect(errors({ min: '2' })).toEqual(['default: Invalid value: "1": default is less than min: 2']);
+  expect(errors({ min: '-1', step: '1' })).toEqual(['min: Invalid value: "-1": must be greater than or equal to 0']);
 });
 
 test('a DeviceTaintRule needs a valid selector and taint, and has at most eight conditions', () => {

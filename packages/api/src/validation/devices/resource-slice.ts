@@ -47,7 +47,6 @@ const maxAttributesAndCapacities = 32;
 const maxAttributeBytes = 64;
 const maxTaints = 16;
 const maxValidValues = 10;
-const maxInt64 = '9223372036854775807';
 
 type Spec = ResourceSlice['spec'];
 
@@ -235,11 +234,11 @@ function* validateRange(
   const max = nano(range.max ?? capacity);
   const total = nano(capacity);
   yield* invalidIf(min > total, `${field}.min`, range.min, `min is larger than capacity value: ${capacity}`);
-  yield* invalidIf(nano(amount) < min, `${field}.default`, amount, `default is less than min: ${range.min}`);
+  yield* invalidIf(nano(amount) < min, `${field}.min`, amount, `default is less than min: ${range.min}`);
   if (range.max !== undefined) {
     yield* invalidIf(min > max, `${field}.max`, range.min, `min is larger than max: ${range.max}`);
     yield* invalidIf(max > total, `${field}.max`, range.max, `max is larger than capacity value: ${capacity}`);
-    yield* invalidIf(nano(amount) > max, `${field}.default`, amount, `default is more than max: ${range.max}`);
+    yield* invalidIf(nano(amount) > max, `${field}.max`, amount, `default is more than max: ${range.max}`);
   }
   if (range.step === undefined) return;
   const step = nano(range.step);
@@ -249,7 +248,6 @@ function* validateRange(
     yield* invalidIf(min + step > total, path, range.step, `one step is larger than capacity value: ${capacity}`);
     for (const [name, value = '0'] of Object.entries({ default: amount, ...range })) {
       yield* invalidIf(nano(value) < 0n, `${field}.${name}`, value, 'must be greater than or equal to 0');
-      yield* invalidIf(nano(value) > nano(maxInt64), `${field}.${name}`, value, `must not be larger than ${maxInt64}`);
     }
     for (const value of [amount, range.max ?? range.min]) {
       const detail = `value is not a multiple of a given step (${range.step}) from (${range.min})`;

@@ -1,3 +1,4 @@
+import { dropDisabledFields } from '@wherry/api/defaults';
 import { conflict, deepEqual, invalid, notFound, optimisticLockMessage, type KubeObject } from '@wherry/apimachinery';
 import { apiserverUser } from '../access/identify.ts';
 import { mutate, validate } from '../admission/chain.ts';
@@ -124,6 +125,7 @@ async function prepare(
   } as const;
   await mutate(registry, request);
   removeRepeatedOwners(object.metadata, options.warn);
+  for (const warning of dropDisabledFields(resource.schema, object, old)) options.warn?.(warning);
   const part = strategy.subresources?.[subresource];
   if (part !== undefined) part.prepare(object, old, options.now);
   else if (subresource === 'status') {

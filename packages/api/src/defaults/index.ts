@@ -40,6 +40,10 @@ import {
   defaultStatefulSet,
 } from './workloads.ts';
 
+export { disabledGateOf } from '../types/disabled-fields.ts';
+export { dropDisabledFields } from './drop-disabled-fields.ts';
+export { withDefaultPodLevelResources } from './pod-level-resources.ts';
+
 type DefaultedResource = Pick<Resource, 'group' | 'kind' | 'rules'> & Partial<Pick<Resource, 'version'>>;
 
 /** Sets the same defaults as upstream in the given object. A second call changes nothing. */

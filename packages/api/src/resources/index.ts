@@ -46,7 +46,7 @@ import {
   serviceAccounts,
   services,
 } from './core.ts';
-import { deviceClasses, resourceClaims, resourceClaimTemplates, resourceSlices } from './devices.ts';
+import { deviceClasses, deviceTaintRules, resourceClaims, resourceClaimTemplates, resourceSlices } from './devices.ts';
 import { endpointSlices, ingressClasses, ingresses, ipAddresses, networkPolicies, serviceCidrs } from './networking.ts';
 import type { Resource } from '../resource.ts';
 import {
@@ -140,6 +140,7 @@ export const resources: readonly Resource[] = [
   csiStorageCapacities,
   volumeAttributesClasses,
   deviceClasses,
+  deviceTaintRules,
   resourceClaims,
   resourceClaimTemplates,
   resourceSlices,

@@ -51,6 +51,7 @@ import {
   validateResourceQuotaStatus,
   validateResourceQuotaUpdate,
 } from './core/quota.ts';
+import { validateDeviceTaintRule, validateDeviceTaintRuleStatus } from './devices/device-taint-rule.ts';
 import { validateResourceClaimStatus } from './devices/resource-claim-status.ts';
 import {
   validateDeviceClass,
@@ -246,6 +247,7 @@ const validatorsByKind: Readonly<Record<string, Validator>> = {
     update: validateRoleBindingUpdate,
   },
   'resource.k8s.io/DeviceClass': { create: validateDeviceClass },
+  'resource.k8s.io/DeviceTaintRule': { create: validateDeviceTaintRule, status: validateDeviceTaintRuleStatus },
   'resource.k8s.io/ResourceClaim': {
     create: validateResourceClaim,
     update: validateResourceClaimUpdate,

@@ -6,6 +6,7 @@ import { admissionStrategy } from './admission.ts';
 import { certificateSigningRequestStrategy } from './certificate-signing-request.ts';
 import { clusterTrustBundleStrategy } from './cluster-trust-bundle.ts';
 import { podCertificateRequestStrategy } from './pod-certificate-request.ts';
+import { deviceTaintRuleStrategy } from './device-taint-rule.ts';
 
 const plain: Strategy = { allowsUnconditionalUpdate: true };
 const created: Strategy = { ...plain, createsOnUpdate: true };
@@ -88,6 +89,7 @@ export const clusterStrategies: readonly (readonly [string, Strategy])[] = [
   ['storage.k8s.io/csinodes', { returnsDeleted: true }],
   ['storage.k8s.io/volumeattributesclasses', { ...plain, returnsDeleted: true }],
   ['resource.k8s.io/deviceclasses', { ...plain, countsGeneration: true, returnsDeleted: true }],
+  ['resource.k8s.io/devicetaintrules', deviceTaintRuleStrategy],
   ['resource.k8s.io/resourceclaims', { ...deviceClaims, ...statusAlone }],
   ['resource.k8s.io/resourceclaimtemplates', deviceClaims],
   ['resource.k8s.io/resourceslices', { ...plain, countsGeneration: true, returnsDeleted: true }],

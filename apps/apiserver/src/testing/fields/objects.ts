@@ -58,6 +58,7 @@ const pool = { name: 'a', generation: 1, resourceSliceCount: 1 };
 /** Minimal valid objects of kinds for which Wherry has no controller. */
 export const onlyStoredObjects: Readonly<Record<string, object>> = {
   'resource.k8s.io/v1 DeviceClass': { spec: {} },
+  'resource.k8s.io/v1 DeviceTaintRule': { spec: { taint: { key: 'a', effect: 'None' } } },
   'resource.k8s.io/v1 ResourceClaim': { spec: devices },
   'resource.k8s.io/v1 ResourceClaimTemplate': { spec: { spec: devices } },
   'resource.k8s.io/v1 ResourceSlice': { spec: { driver, nodeName: 'a', pool } },

@@ -69,9 +69,9 @@ function* validateRunAsIds(
   yield* validateUnixId(context.runAsGroup, `${field}.runAsGroup`);
 }
 
-export function* validateUnixId(value: number | undefined, field: string): FieldErrors {
-  if (value !== undefined && (value < 0 || value > maxInt32)) {
-    yield fieldInvalid(field, value, inclusiveRangeMessage(0, maxInt32));
+export function* validateUnixId(value: number | undefined, field: string, max = maxInt32): FieldErrors {
+  if (value !== undefined && (value < 0 || value > max)) {
+    yield fieldInvalid(field, value, inclusiveRangeMessage(0, max));
   }
 }
 

@@ -102,6 +102,7 @@ function* validateVolumeSource(volume: Volume, type: string, field: string): Fie
     case 'nfs':
       return yield* validateNfs(volume.nfs?.server ?? '', volume.nfs?.path ?? '', field);
     case 'image':
+      yield* validateRequired(volume.image?.reference, `${field}.reference`);
       return yield* asNewerRule(validateOptionalEnum(volume.image?.pullPolicy, pullPolicies, `${field}.pullPolicy`));
     case 'csi':
       yield* validateCsiDriverName(volume.csi?.driver ?? '', `${field}.driver`);

@@ -211,6 +211,7 @@ export const unsupportedFields: Readonly<Record<string, readonly Unsupported<nev
   ],
   'discovery.k8s.io/EndpointSlice': sliceFields,
   'resource.k8s.io/DeviceClass': noDevices,
+  'resource.k8s.io/DeviceTaintRule': noDevices,
   'resource.k8s.io/ResourceClaim': noDevices,
   'resource.k8s.io/ResourceClaimTemplate': noDevices,
   'resource.k8s.io/ResourceSlice': noDevices,

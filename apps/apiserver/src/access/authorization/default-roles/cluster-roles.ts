@@ -10,7 +10,7 @@ const storage = 'storage.k8s.io';
 const claims = 'resource.k8s.io';
 
 /**
- * The default ClusterRoles of Kubernetes 1.36 with the features that are on by default, except the roles of controllers
+ * The default ClusterRoles of Kubernetes 1.37 with the features that are on by default, except the roles of controllers
  * (upstream: plugin/pkg/auth/authorizer/rbac/bootstrappolicy).
  */
 export function defaultClusterRoles(): ClusterRole[] {
@@ -24,6 +24,7 @@ function userRoles(): ClusterRole[] {
       allowPaths('get', '/metrics /metrics/slis /livez /readyz /healthz /livez/* /readyz/* /healthz/*'),
       allowPaths('get', '/flagz'),
       allowPaths('get', '/statusz'),
+      allowResources('get', 'core', 'nodes/metrics'),
     ]),
     role('system:discovery', [
       allowPaths('get', '/livez /readyz /healthz /version /version/ /openapi /openapi/* /api /api/* /apis /apis/*'),
@@ -132,6 +133,7 @@ const aggregateToEdit: readonly PolicyRule[] = [
      persistentvolumeclaims configmaps secrets events`,
   ),
   allowResources('create', 'core', 'serviceaccounts/token'),
+  allowResources(writeVerbs, 'events.k8s.io', 'events'),
   allowResources(writeVerbs, 'apps', workloads),
   allowResources(writeVerbs, 'autoscaling', 'horizontalpodautoscalers'),
   allowResources(writeVerbs, 'batch', 'jobs cronjobs'),
@@ -161,6 +163,7 @@ const aggregateToView: readonly PolicyRule[] = [
      replicationcontrollers/status pods/log`,
   ),
   allowResources(readVerbs, 'core', 'namespaces'),
+  allowResources(readVerbs, 'events.k8s.io', 'events'),
   allowResources(readVerbs, 'discovery.k8s.io', 'endpointslices'),
   allowResources(
     readVerbs,
@@ -219,8 +222,10 @@ const scheduler: readonly PolicyRule[] = [
   allowResources(`${readVerbs} update patch`, claims, 'resourceclaims'),
   allowResources(`${readVerbs} update patch`, claims, 'resourceclaims/status'),
   allowResources('update patch', claims, 'resourceclaims/binding'),
-  allowResources(`${readVerbs} update patch`, 'core', 'pods/finalizers'),
+  allowResources('update', 'core', 'pods/finalizers'),
   allowResources(readVerbs, claims, 'resourceslices'),
+  allowResources('create delete', claims, 'resourceclaims'),
+  allowResources(readVerbs, claims, 'devicetaintrules'),
 ];
 
 function role(name: string, rules: readonly PolicyRule[]): ClusterRole {

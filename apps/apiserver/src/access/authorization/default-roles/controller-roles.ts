@@ -8,7 +8,7 @@ const storage = 'storage.k8s.io';
 const managePods = allowResources('create delete list patch watch', 'core', 'pods');
 
 /**
- * The rules of upstream's controllers, by controller name (Kubernetes 1.36 with the features that are on by default).
+ * The rules of upstream's controllers, by controller name (Kubernetes 1.37 with the features that are on by default).
  * Each controller has a ClusterRole `system:controller:NAME`, bound to the service account kube-system/NAME.
  */
 export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = {
@@ -71,6 +71,8 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
     allowResources(readVerbs, claims, 'resourceclaims'),
     allowResources(readVerbs, claims, 'resourceslices'),
     allowResources(readVerbs, claims, 'deviceclasses'),
+    allowResources(readVerbs, claims, 'devicetaintrules'),
+    allowResources('update patch', claims, 'devicetaintrules/status'),
     writeEvents,
   ],
   'disruption-controller': [

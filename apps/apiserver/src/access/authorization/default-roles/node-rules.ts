@@ -12,7 +12,7 @@ export const nodeRules: readonly PolicyRule[] = [
   allowResources('create get list watch', 'core', 'nodes'),
   allowResources('update patch', 'core', 'nodes/status'),
   allowResources('update patch', 'core', 'nodes'),
-  allowResources('create update patch', 'core', 'events'),
+  allowResources('create update patch', 'core events.k8s.io', 'events'),
   allowResources(readVerbs, 'core', 'pods'),
   allowResources('create delete', 'core', 'pods'),
   allowResources('update patch', 'core', 'pods/status'),

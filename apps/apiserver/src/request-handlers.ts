@@ -100,6 +100,7 @@ export function createRequestHandlers(given: RequestHandlerOptions): RequestHand
     subresources,
     aggregator,
     health: options.health,
+    log: options.log,
     discovery: new Discovery(groups, subresources),
     openApi: createOpenApiLoader(groups),
     metrics: async () => ({ status: 200, contentType: options.metrics.contentType, body: await metrics.text() }),

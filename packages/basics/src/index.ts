@@ -26,5 +26,6 @@ export { decodeText, readTextFile, readTextFileSync, TextEncodingError } from '.
 export * from './tmpfs-noswap.ts';
 export * from './tracing-hook.ts';
 export { checkServerIdentity, trustAnchors, type TrustAnchors } from './trust-anchors.ts';
+export * from './user-namespace.ts';
 export * from './varint.ts';
 export { isMountedAnywhere } from './mounted-anywhere.ts';

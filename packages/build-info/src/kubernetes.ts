@@ -1,6 +1,6 @@
 const minor = 36;
 
-/** The version of Kubernetes whose API Wherry serves. packages/api/README.md has the steps to the next one. */
+/** The version of Kubernetes whose API Wherry serves. CONTRIBUTING.md has the steps to the next one. */
 export const kubernetesVersion = {
   major: '1',
   minor: String(minor),

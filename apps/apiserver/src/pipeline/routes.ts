@@ -1,5 +1,5 @@
 import { methodNotAllowed, noSuchPath, type StoreIdentity } from '@wherry/apimachinery';
-import { readVersionInfo, type Health } from '@wherry/daemon';
+import { readVersionInfo, type Health, type Logger } from '@wherry/daemon';
 import { toJwk } from '@wherry/pki/jwt';
 import type { ServiceAccountKeys } from '../access/authentication/service-account-keys.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
@@ -17,12 +17,14 @@ import type { App } from './app.ts';
 import { answerHistory } from './history.ts';
 import { waitForNewDefinition } from './new-definitions.ts';
 import { handle } from './stages.ts';
+import { warnOnceAboutNativeHistograms } from './native-histograms.ts';
 
 export interface RouteOptions {
   registry: ServerRegistry;
   subresources: SubresourceTable;
   aggregator: Aggregator;
   health: Health;
+  log: Logger;
   metrics(): Promise<Answer>;
   discovery: Discovery;
   /** Returns the OpenAPI documents, which are created at the first request. */
@@ -62,7 +64,11 @@ export function addRoutes(app: App, options: RouteOptions): void {
     return onlyForGet(context, await health.zPages?.answer(page));
   });
   add(['/version', '/version/'], async (context) => onlyForGet(context, await answerVersion(context, options)));
-  add(['/metrics'], () => options.metrics());
+  const scraped = warnOnceAboutNativeHistograms(options.log);
+  add(['/metrics'], (context) => {
+    scraped(context.headers.accept);
+    return options.metrics();
+  });
   add(['/metrics/slis'], () => health.metrics());
   add([tracePath], (context) => tracer.answer(context));
   add([historyPath], (context) => answerHistory(context, options.revisionTimestamps, options.eraser));

@@ -1,6 +1,7 @@
 import { readFile, statfs, writeFile } from 'node:fs/promises';
 import { arch, cpus, hostname, release } from 'node:os';
 import type { NodeSystemInfo } from '@wherry/api';
+import { isInUserNamespace } from '@wherry/basics';
 import { versionInfo, wherryVersion } from '@wherry/daemon';
 import { sandboxOomScore } from '../pod/settings/resource-settings.ts';
 import type { RuntimeInfo } from '../runtime/container-runtime.ts';
@@ -38,6 +39,7 @@ export async function readHostInfo(runtime: RuntimeInfo, rootDir: string): Promi
     kubeProxyVersion: '',
     operatingSystem: 'linux',
     architecture: goArchitecture(),
+    runningInUserNamespace: isInUserNamespace(),
     ...(swapBytes > 0 && { swap: { capacity: swapBytes } }),
   };
   const hugePages = { 'hugepages-1Gi': '0', 'hugepages-2Mi': '0' };

@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { retry, runProgram } from '@wherry/basics';
+import { isInUserNamespace, retry, runProgram } from '@wherry/basics';
 import { usualPluginFolders } from '@wherry/cni';
 import { protocolAt } from '../host/choose-runtime.ts';
 import { type ClusterPaths, defaultContainerdEndpoint } from '../host/paths.ts';
-import { effectiveCapabilities, isInUserNamespace } from '../host/processes/proc.ts';
+import { effectiveCapabilities } from '../host/processes/proc.ts';
 import {
   findRunningProcess,
   readLogTail,

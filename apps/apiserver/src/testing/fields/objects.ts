@@ -91,6 +91,7 @@ export const moreExamples: Readonly<Record<string, readonly WarningExample[]>> =
   'v1 Pod': [
     bandwidth(''),
     annotation('kubernetes.io/ingress-bandwidth', '1M'),
+    use('spec.securityContext.seLinuxChangePolicy', 'MountOption'),
     use('spec.resourceClaims', [{ name: 'a', resourceClaimName: 'a' }]),
     use(
       'spec.volumes[*].ephemeral.volumeClaimTemplate.spec.resources.limits',

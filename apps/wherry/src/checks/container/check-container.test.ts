@@ -1,5 +1,5 @@
+import { isInUserNamespace } from '@wherry/basics';
 import { expect, test } from 'vitest';
-import { isInUserNamespace } from '../../host/processes/proc.ts';
 import type { CriFacts } from '../../runtimes/engine-facts.ts';
 import { healthyHost } from '../../testing/healthy-host.ts';
 import type { ContainerFacts } from '../facts/gather-container.ts';

@@ -79,8 +79,3 @@ export function readFileIfExists(path: string): string | undefined {
 export function effectiveCapabilities(): bigint {
   return BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0'}`);
 }
-
-/** In a user namespace, root has all capabilities, but cannot use them on the machine, for example to lower OOM scores. */
-export function isInUserNamespace(uidMap = readFileIfExists('/proc/self/uid_map')): boolean {
-  return uidMap !== undefined && !/^\s*0\s+0\s+4294967295\s*$/.test(uidMap);
-}

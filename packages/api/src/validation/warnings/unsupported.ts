@@ -179,6 +179,11 @@ const podFields: readonly Unsupported<PodTemplateSpec>[] = [
     'Wherry has no dynamic resource allocation, so the pod does not start',
     ({ spec }) => hasItems(spec.resourceClaims),
   ],
+  [
+    'spec.securityContext.seLinuxChangePolicy',
+    'Wherry does not mount volumes with the SELinux context of a pod',
+    ({ spec }) => spec.securityContext?.seLinuxChangePolicy === 'MountOption',
+  ],
   ...['ingress', 'egress'].map((direction) =>
     metadataKey(
       'annotations',

@@ -41,6 +41,7 @@ import {
   volumeAttributesClassProtectionController,
   volumeProtectionController,
 } from './storage-protection/controllers.ts';
+import { storageVersionMigrator } from './storage-migration/controller.ts';
 import { sharedVolumeProvisioner } from './shared-volume/controller.ts';
 import { statefulSetController } from './stateful-set/controller.ts';
 import { taintEvictionController } from './taint-eviction/controller.ts';
@@ -114,6 +115,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
     volumeProtectionController(),
     volumeAttributesClassProtectionController(),
     clusterRoleAggregationController(5),
+    storageVersionMigrator(),
     namespaceController(options.concurrentNamespaceSyncs),
     garbageCollector(options.concurrentGcSyncs),
   ];
@@ -163,6 +165,7 @@ const names = [
   'persistentvolume-protection-controller',
   'volumeattributesclass-protection-controller',
   'clusterrole-aggregation-controller',
+  'storage-version-migrator-controller',
   'namespace-controller',
   'garbage-collector-controller',
 ];

@@ -52,6 +52,7 @@ export function openControllers(options: ControllersOptions, signal: AbortSignal
   const informers = new Informers({
     client,
     onError: (resource, error, delayMs) => log.warn({ resource, err: error, delayMs }, 'cannot list or watch'),
+    onMissing: (resource) => log.info({ resource }, 'controllers of a resource wait until the apiserver serves it'),
   });
   const recorders = new Recorders(client, log, options.clock);
   const metrics = options.metrics && new Registry();
@@ -85,10 +86,23 @@ export function openControllers(options: ControllersOptions, signal: AbortSignal
     if (stop.aborted) return;
     log.info({ controllers: options.controllers.map(({ name }) => name) }, 'controllers started');
     ready?.();
-    await Promise.all([...runners.map((runner) => runner.run(stop)), Promise.race([watching, stopped])]);
+    const runs = runners.map((runner) => runWhenServed(runner, informers, stop));
+    await Promise.all([...runs, Promise.race([watching, stopped])]);
     if (signal.aborted) await watching;
     await recorders.flush();
   };
+}
+
+/** Runs a controller as soon as its inputs are listed. During an upgrade, the apiserver may not serve them yet. */
+async function runWhenServed(runner: ControllerRunner, informers: Informers, stop: AbortSignal): Promise<void> {
+  const inputs = runner.controller.inputs.map(({ resource }) => informers.of(resource));
+  try {
+    for (const informer of inputs) if (!informer.hasSynced) await informer.waitForSync(stop);
+  } catch (error) {
+    if (error === stop.reason) return;
+    throw error;
+  }
+  await runner.run(stop);
 }
 
 /** Adds metrics to the daemon's registry until the signal aborts. A former leader must not report its old caches. */

@@ -1,5 +1,6 @@
 // These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
-import type { Pod } from '@wherry/api';
+import { apiServices, type APIService, type Pod } from '@wherry/api';
+import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Cluster, makeCluster } from '../../harness/hosts/cluster.ts';
 import { type Host, thisCheckout } from '../../harness/hosts/host.ts';
@@ -7,6 +8,7 @@ import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { HttpLoad, WriteLoad } from '../../harness/hosts/load.ts';
 import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
+import { createOwnersOfNewKinds, expectNewKindsToWork, expectOwnersKept, type OwnerOfNewKind } from './new-kinds.ts';
 import { itKeepsThePromises, type Upgraded } from './promises.ts';
 import { releasedVersion, startWithRetries } from '../../harness/released.ts';
 import { deploy, observe, observeSettled } from './user-cluster.ts';
@@ -20,6 +22,8 @@ let hosts: Hosts;
 let cluster: Cluster;
 let upgraded: Upgraded;
 let writes: WriteLoad;
+let owners: OwnerOfNewKind[];
+let newGroup: APIService;
 beforeAll(async () => {
   cluster = await startWithRetries(async () => {
     // After a failed `init` or `join`, the next attempt needs new hosts.
@@ -41,7 +45,7 @@ beforeAll(async () => {
   const clients = hosts.all.map(({ address }) => new HttpLoad(outside, `http://${address}:${port}/`).start());
   writes = new WriteLoad(cluster.configFrom(0), 'written').start();
   try {
-    for (const host of hosts.all) await upgrade(host);
+    await upgradeAll();
   } finally {
     await Promise.all([...clients, writes].map((load) => load.stop()));
   }
@@ -56,6 +60,19 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
   await hosts?.[Symbol.asyncDispose]();
 });
+
+/** Upgrades the hosts one by one. Objects of the new kinds exist as soon as one apiserver serves them. */
+async function upgradeAll(): Promise<void> {
+  await upgrade(cluster.first);
+  const config = cluster.configFrom(0);
+  await using client = new RestClient({ ...config, servers: config.servers.slice(0, 1) });
+  owners = await createOwnersOfNewKinds(client);
+  newGroup = await client.resource(apiServices).get('v1.storagemigration.k8s.io');
+  for (const host of hosts.all.slice(1)) {
+    await expectOwnersKept(client, owners);
+    await upgrade(host);
+  }
+}
 
 /**
  * Upgrades a host as in docs/versions.md. Using another `wherry` command has the same effect as installing a package.
@@ -97,6 +114,14 @@ test('objects that are written while the hosts have different versions are kept'
   expect(writes.acknowledged.size).toBeGreaterThan(10);
   expect(await writes.lost()).toEqual([]);
 });
+
+test('no controller has deleted objects of the new kinds, their dependents or the APIService of their group', async () => {
+  await expectOwnersKept(cluster.client, owners);
+  expect(await cluster.client.resource(apiServices).get(newGroup.metadata.name)).toEqual(newGroup);
+});
+
+test('the controllers process the objects that were created while the versions were mixed', () =>
+  expectNewKindsToWork(cluster.client, owners));
 
 test('each daemon has a unit that lets it write its list, and the list has all apiservers', async () => {
   for (const host of hosts.all)

@@ -11,6 +11,8 @@ import { createIfMissing } from './create-if-missing.ts';
 const atOnce = 32;
 
 const automanaged = 'kube-aggregator.kubernetes.io/automanaged';
+/** Built-in groups that 0.3.0 lacks. During an upgrade, it would delete their APIServices if they had the label. */
+const unlabelledGroups = new Set(['storagemigration.k8s.io']);
 
 /**
  * Creates the APIService VERSION.GROUP if this apiserver serves the API version, and deletes it otherwise. Only changes
@@ -27,7 +29,8 @@ export async function reconcileApiService(registry: ServerRegistry, name: string
   const served = findServed(registry, apiServices.group, apiServices.version, apiServices.plural);
   const object = served?.cache.get(name)?.object as APIService | undefined;
   if (served === undefined || object === undefined || object.spec.service !== undefined) return;
-  if (object.metadata.labels?.[automanaged] === undefined) return;
+  // The value `onstart` marks a built-in group, which a newer apiserver of this cluster may serve.
+  if (object.metadata.labels?.[automanaged] !== 'true') return;
   try {
     await deleteObject(registry, served, name, name, {}, { user: apiserverUser, now });
   } catch (error) {
@@ -60,7 +63,7 @@ function localApiService(resource: Resource): APIService {
   const { group, version, custom } = resource;
   const labels = { [automanaged]: isBuiltInGroup(group, custom) ? 'onstart' : 'true' };
   return {
-    metadata: { name: `${version}.${group}`, labels },
+    metadata: { name: `${version}.${group}`, ...(unlabelledGroups.has(group) ? {} : { labels }) },
     spec: { group, version, ...defaultApiServicePriorities(resource) },
   };
 }

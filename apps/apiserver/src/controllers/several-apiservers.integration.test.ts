@@ -1,4 +1,4 @@
-import { configMaps, endpointSlices, endpoints, services } from '@wherry/api';
+import { apiServices, configMaps, endpointSlices, endpoints, services } from '@wherry/api';
 import { Informer, RestClient } from '@wherry/client';
 import { openMemoryStore, type Storage } from '@wherry/store';
 import { expect, test, vi } from 'vitest';
@@ -155,4 +155,23 @@ test('the store is compacted once per interval by any number of apiservers, also
   await interval();
   expect(await interval()).toBe(1);
   await storage[Symbol.asyncDispose]();
+});
+
+test('apiservers of different versions keep the APIServices of each other’s built-in groups', async () => {
+  await using storage = await openMemoryStore();
+  await using cleanUp = new AsyncDisposableStack();
+  const start = async () => cleanUp.adopt(await startTestApiserver({ storage }), (api) => api.close());
+  const client = (await start()).client.resource(apiServices);
+  for (const [group, managed] of Object.entries({ 'newer.k8s.io': 'onstart', 'deleted.example.com': 'true' })) {
+    await client.create({
+      metadata: { name: `v1.${group}`, labels: { 'kube-aggregator.kubernetes.io/automanaged': managed } },
+      spec: { group, version: 'v1', groupPriorityMinimum: 1, versionPriority: 1 },
+    });
+  }
+  await start();
+  const names = (await client.list()).items.map(({ metadata }) => metadata.name);
+  expect(names).toContain('v1.newer.k8s.io');
+  expect(names).not.toContain('v1.deleted.example.com');
+  // With the label, 0.3.0 would delete this one.
+  expect((await client.get('v1.storagemigration.k8s.io')).metadata.labels).toBeUndefined();
 });

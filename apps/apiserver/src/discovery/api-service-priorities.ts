@@ -25,6 +25,7 @@ const groups: Readonly<Record<string, number>> = {
   'discovery.k8s.io': 16_200,
   'flowcontrol.apiserver.k8s.io': 16_100,
   'resource.k8s.io': 15_900,
+  'storagemigration.k8s.io': 15_800,
 };
 const versions: Readonly<Record<string, number>> = {
   '/v1': 1,

@@ -71,6 +71,7 @@ test('groups are listed in upstream’s order, each with its preferred version f
     'discovery.k8s.io',
     'flowcontrol.apiserver.k8s.io',
     'resource.k8s.io',
+    'storagemigration.k8s.io',
   ]);
   const autoscaling = groups.find(({ name }) => name === 'autoscaling');
   expect(autoscaling).toMatchObject({

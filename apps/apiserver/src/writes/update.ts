@@ -155,24 +155,36 @@ async function write(
   options: UpdateOptions,
   effects: SideEffects,
 ): Promise<Entry | undefined> {
-  const { hub } = registry;
   if (isReleased(served, object, old)) {
     const released = addSideEffects(effects, served.strategy.allocator?.forDelete(old));
     const deleted = options.dryRun ? entry : await commitDelete(registry, served, entry, released);
     return deleted && dryRunEntry(served, entry.key, deleted.revision, object);
   }
   if (options.subresource === '') addSideEffects(effects, served.strategy.allocator?.forUpdate(object, old));
-  if (hasSameContent(served, object, old) && haveSameFieldManagers(object, old)) {
-    // As in upstream, an unchanged object is written if it is stored in an old version or with an old encryption
-    // key. So replacing every object with itself migrates the storage.
-    const isOld = served.converter !== undefined && served.cache.get(entry.key)?.encoding !== served.cache.encoding;
-    if (options.dryRun || !(isOld || (await needsReencryption(hub.storage, storageKey(served, entry.key)))))
-      return entry;
-  }
+  const isUnchanged = hasSameContent(served, object, old) && haveSameFieldManagers(object, old);
+  if (isUnchanged && (options.dryRun || !(await needsMigration(registry, served, entry.key)))) return entry;
   if (options.dryRun) return dryRunEntry(served, entry.key, entry.revision, object);
   const lease = isEvent(served) ? await registry.eventLeases.leaseFor(options.now) : undefined;
   const isBookkeeping = options.subresource === 'status' || options.user === apiserverUser;
-  return commitPut(registry, served, entry.key, entry, object, { effects, lease, isBookkeeping, warn: options.warn });
+  const putOptions = { effects, lease, isBookkeeping, warn: options.warn };
+  // The version of the request may lack fields of the stored object, which a migration must keep.
+  if (isUnchanged && served.conversion)
+    return commitPut(registry, { ...served, conversion: undefined }, entry.key, entry, entry.object, putOptions);
+  return commitPut(registry, served, entry.key, entry, object, putOptions);
+}
+
+/**
+ * Whether an object is stored in an old version or with an old encryption key. As in upstream, it is then written even
+ * without a change, so that replacing every object with itself migrates the storage.
+ */
+async function needsMigration({ hub: { storage } }: ServerRegistry, served: Served, key: string): Promise<boolean> {
+  if (served.resource.custom) {
+    // Without a conversion webhook, the cache has all objects in the storage version. Only the store has the real one.
+    const { kv } = await storage.get(storageKey(served, key));
+    const { head } = served.cache.encoding;
+    if (kv !== undefined && Buffer.compare(kv.value.subarray(0, head.length), head) !== 0) return true;
+  }
+  return needsReencryption(storage, storageKey(served, key));
 }
 
 /** Compares the stored forms, because a converted object can have null where a decoded one has no value. */

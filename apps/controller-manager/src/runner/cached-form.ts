@@ -26,7 +26,7 @@ export function isListedAsMetadata(resource: Resource): boolean {
   return !isBuiltIn(resource) || ['secrets', 'configmaps'].includes(resourceName(resource));
 }
 
-function isBuiltIn({ group, version, plural }: Resource): boolean {
+export function isBuiltIn({ group, version, plural }: Resource): boolean {
   return findResource(group, version, plural) !== undefined;
 }
 

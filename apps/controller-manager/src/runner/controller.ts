@@ -15,6 +15,7 @@ export interface Controller<V extends object = object, M = unknown> {
   /** The component that the controller's Events name as their source. */
   readonly component: string;
   readonly workers: number;
+  /** The controller starts when the apiserver serves all of them. Other controllers do not wait for that. */
   readonly inputs: readonly ControllerInput[];
   /** Returns inputs for resources that are discovered, such as custom resources. Called after each discovery. */
   inputsOf?(discovered: DiscoveredResources): readonly ControllerInput[];
@@ -85,9 +86,15 @@ export interface Cache {
 
 /** Reads from the apiserver, for decisions that need current objects. */
 export interface LiveReader {
+  /** Returns undefined for a missing object. @throws {StatusError} if the apiserver is too old to serve the kind */
   get<T extends KubeObject>(resource: Resource<T>, namespace: string | undefined, name: string): Promise<T | undefined>;
   /** The items of Secrets, ConfigMaps and custom resources have only their metadata. */
   list<T extends KubeObject>(resource: Resource<T>, namespace: string): Promise<KubeList<T>>;
+  /**
+   * Returns the metadata of some objects of all namespaces. If the continue token has expired, the page is from a
+   * newer resource version than the pages before it.
+   */
+  page(resource: Resource, limit: number, token: string | undefined): Promise<KubeList<KubeObject>>;
   /** Creates an object that the apiserver answers but does not store, such as a SubjectAccessReview. */
   ask<T extends KubeObject>(resource: Resource<T>, question: T): Promise<T>;
   /**

@@ -1,4 +1,4 @@
-import { isAlreadyExists, isConflict, isNotFound, StatusError, type KubeObject } from '@wherry/apimachinery';
+import { isAlreadyExists, isConflict, StatusError, type KubeObject } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import { isUnknownOutcome, keyOf, type RestClient } from '@wherry/client';
 import type { LiveReader, ControllerOutputs, OutputVerb } from './controller.ts';
@@ -7,6 +7,7 @@ import type {
   StepEvents,
   CreateStep,
   DeleteStep,
+  RewriteStep,
   StepFailure,
   PatchStep,
   Plan,
@@ -14,6 +15,7 @@ import type {
   UpdateStep,
   Verification,
 } from './plan.ts';
+import { isObjectGone, missingResourceOf } from './not-found.ts';
 import { resourceName } from './resource-name.ts';
 import type { UnconfirmedWrites } from './unconfirmed-writes.ts';
 
@@ -45,6 +47,7 @@ export function isConflictError(error: unknown): boolean {
 
 const maxParallelCreates = 256;
 const maxParallelDeletes = 50;
+const maxParallelRewrites = 10;
 
 /** Executes the plan of one key. */
 export class PlanExecution {
@@ -72,10 +75,11 @@ export class PlanExecution {
    * executed.
    */
   async run(plan: Plan): Promise<void> {
+    await settleInBatches(plan.rewrite ?? [], maxParallelRewrites, (step) => this.#rewrite(step));
     for (const step of plan.patch ?? []) await this.#patch(step);
     await this.#createAll(this.#unconfirmed.withNames(plan.create ?? []));
     for (const step of plan.update ?? []) await this.#update(step);
-    await this.#deleteAll(plan.delete ?? []);
+    await settleInBatches(plan.delete ?? [], maxParallelDeletes, (step) => this.#delete(step));
     for (const { resource, namespace } of plan.deleteCollection ?? []) {
       await this.#attempt('deleteCollection', resource, namespace, '', undefined, async () => {
         const client = this.#options.client.resource(this.#resource(resource, 'delete'));
@@ -105,6 +109,19 @@ export class PlanExecution {
     return this.#written.filter((write) => write.resource === name).map(({ object }) => object as T);
   }
 
+  async #rewrite({ resource: name, version, namespace, name: objectName }: RewriteStep): Promise<void> {
+    await this.#attempt('rewrite', name, namespace, objectName, undefined, async () => {
+      const resource = { ...this.#resource(name, 'patch'), version };
+      const options = { type: 'merge', namespace, signal: this.#signal } as const;
+      try {
+        await this.#options.client.resource(resource).patch(objectName, {}, options);
+      } catch (error) {
+        // A 404 for the version or the namespace would leave the object in its old form.
+        if (missingResourceOf(error) !== resource.plural) throw error;
+      }
+    });
+  }
+
   async #patch(step: PatchStep): Promise<void> {
     const { resource: name, namespace, uid, type, subresource, fieldManager } = step;
     if (step.verify !== undefined) await this.#verify('patch', name, step.verify);
@@ -116,7 +133,7 @@ export class PlanExecution {
       } catch (error) {
         const object = { metadata: { namespace, name: step.name } };
         if (isUnknownOutcome(error)) this.#unconfirmed.unread.add({ resource: name, object });
-        if (!isNotFound(error)) throw error;
+        if (!isObjectGone(error, resource)) throw error;
         this.#options.expectations.deleted(this.#key, name, objectKey(namespace, step.name), uid, this.#options.now());
       }
     });
@@ -170,17 +187,12 @@ export class PlanExecution {
     });
   }
 
-  async #deleteAll(steps: readonly DeleteStep[]): Promise<void> {
-    for (let start = 0; start < steps.length; start += maxParallelDeletes) {
-      await settle(steps.slice(start, start + maxParallelDeletes).map((step) => this.#delete(step)));
-    }
-  }
-
   async #delete(step: DeleteStep): Promise<void> {
     const { resource: name, namespace, uid, resourceVersion, gracePeriodSeconds, propagationPolicy } = step;
     if (step.verify !== undefined) await this.#verify('delete', name, step.verify);
     await this.#attempt('delete', name, namespace, step.name, step.announce, async () => {
-      const client = this.#options.client.resource(this.#resource(name, 'delete'));
+      const resource = this.#resource(name, 'delete');
+      const client = this.#options.client.resource(resource);
       const preconditions = uid === undefined && resourceVersion === undefined ? undefined : { uid, resourceVersion };
       const options = { namespace, gracePeriodSeconds, propagationPolicy, preconditions, signal: this.#signal };
       try {
@@ -189,7 +201,7 @@ export class PlanExecution {
       } catch (error) {
         if (isUnknownOutcome(error)) this.#unconfirmed.mayHaveDeleted(step, this.#options.now());
         // The object is already deleted, or another object has its name now.
-        if (!isNotFound(error) && !(isConflict(error) && resourceVersion === undefined)) throw error;
+        if (!isObjectGone(error, resource) && !(isConflict(error) && resourceVersion === undefined)) throw error;
       }
       this.#options.expectations.deleted(this.#key, name, objectKey(namespace, step.name), uid, this.#options.now());
     });
@@ -214,7 +226,8 @@ export class PlanExecution {
   ): Promise<void> {
     const { namespace, name: objectName } = object.metadata;
     await this.#attempt(subresource, name, namespace, objectName, undefined, async () => {
-      const client = this.#options.client.resource(this.#resource(name, 'status'));
+      const resource = this.#resource(name, 'status');
+      const client = this.#options.client.resource(resource);
       const current = this.#current(object);
       const options = { namespace, signal: this.#signal };
       try {
@@ -225,7 +238,7 @@ export class PlanExecution {
             await client.updateSubresource<KubeObject>(objectName, subresource, typed(current), options),
           );
       } catch (error) {
-        if (!isNotFound(error)) throw error;
+        if (!isObjectGone(error, resource)) throw error;
       }
     });
   }
@@ -280,7 +293,8 @@ export class PlanExecution {
           message: fill(pattern, name, message),
         });
       }
-      throw new StepError({ verb, resource, namespace, name, reason, message }, error);
+      const code = error instanceof StatusError ? error.code : undefined;
+      throw new StepError({ verb, resource, namespace, name, code, reason, message }, error);
     }
   }
 
@@ -318,6 +332,10 @@ function failureMessage(resource: string, error: unknown): string {
   if (resource === 'secrets' && error instanceof StatusError)
     return `the apiserver answered with the status ${error.code}`;
   return error instanceof Error ? error.message : String(error);
+}
+
+async function settleInBatches<S>(steps: readonly S[], size: number, run: (step: S) => Promise<void>): Promise<void> {
+  for (let start = 0; start < steps.length; start += size) await settle(steps.slice(start, start + size).map(run));
 }
 
 /** Waits for all promises, then throws the first error. */

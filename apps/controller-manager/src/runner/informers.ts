@@ -1,4 +1,4 @@
-import type { KubeObject } from '@wherry/apimachinery';
+import { isNotFound, type KubeObject } from '@wherry/apimachinery';
 import { findResource, type Resource } from '@wherry/api';
 import { Informer, type Handler, type RestClient } from '@wherry/client';
 import { reductionOf } from './cached-form.ts';
@@ -9,6 +9,8 @@ import { resourceName } from './resource-name.ts';
 export interface InformersOptions {
   readonly client: RestClient;
   readonly onError: (resource: string, error: unknown, delayMs: number) => void;
+  /** Called once, in place of `onError`, for a resource that the apiserver does not serve yet. */
+  readonly onMissing?: ((resource: string) => void) | undefined;
 }
 
 /** The informers of all controllers. Controllers that watch the same resource share its informer. */
@@ -16,6 +18,9 @@ export class Informers implements Cache {
   readonly #options: InformersOptions;
   readonly #informers = new Map<string, Informer<KubeObject>>();
   readonly #running = new Map<string, Run>();
+  /** Promises that resolve when a resource turns out to be missing before its first list. */
+  readonly #missing = new Map<string, Promise<void>>();
+  #served: ReadonlyMap<string, Resource> | undefined;
   #signal: AbortSignal | undefined;
 
   constructor(options: InformersOptions) {
@@ -30,12 +35,22 @@ export class Informers implements Cache {
     const name = resourceName(resource);
     const known = this.#informers.get(name);
     if (known !== undefined) return known;
-    const informer = new Informer<KubeObject>(this.#options.client, resource, {
+    const missing = Promise.withResolvers<void>();
+    this.#missing.set(
+      name,
+      missing.promise.then(() => this.#options.onMissing?.(name)),
+    );
+    const informer: Informer<KubeObject> = new Informer(this.#options.client, resource, {
       indexers: indexersOf(resource),
       transform: reductionOf(resource),
       startsWithNewest: true,
       sharesEqualParts: true,
-      onError: (error, delayMs) => this.#options.onError(name, error, delayMs),
+      onError: (error, delayMs) => {
+        // An older apiserver answers 403 instead of 404 if its roles lack the resource too.
+        const isMissing = isNotFound(error) || this.#served?.has(name) === false;
+        if (isMissing && !informer.hasSynced) missing.resolve();
+        else this.#options.onError(name, error, delayMs);
+      },
     });
     this.#informers.set(name, informer);
     if (this.#signal !== undefined) this.#start(name, informer, this.#signal);
@@ -50,11 +65,18 @@ export class Informers implements Cache {
     this.of(resource).addHandler(handler);
   }
 
-  /** Starts all informers and waits for their first lists. Informers that are added later start at once. */
+  /**
+   * Starts all informers and waits for their first lists, except those of resources that the apiserver does not serve.
+   * These informers keep trying. Informers that are added later start at once.
+   */
   async start(signal: AbortSignal): Promise<void> {
     this.#signal = signal;
     for (const [name, informer] of this.#informers) this.#start(name, informer, signal);
-    await Promise.all([...this.#informers.values()].map((informer) => informer.waitForSync(signal)));
+    await Promise.all(
+      [...this.#informers].map(([name, informer]) =>
+        Promise.race([informer.waitForSync(signal), this.#missing.get(name)]),
+      ),
+    );
   }
 
   /** Waits until all informers have stopped, after the signal of `start` has aborted. */
@@ -68,6 +90,7 @@ export class Informers implements Cache {
    */
   discovered({ resources, failures }: DiscoveredResources): void {
     const served = new Map(resources.map(({ resource }) => [resourceName(resource), resource]));
+    this.#served = served;
     const unknown = new Set(failures.map(({ groupVersion }) => groupVersion));
     for (const [name, informer] of this.#informers) {
       const { group, version, plural } = informer.resource;

@@ -1,10 +1,11 @@
-import { isNotFound, type KubeList, type KubeObject } from '@wherry/apimachinery';
+import { isExpired, isNotFound, type KubeList, type KubeObject, type StatusError } from '@wherry/apimachinery';
 import type { Resource, Scale } from '@wherry/api';
 import { defaultPageSize, listInPages, type RestClient } from '@wherry/client';
 import type { DiscoveredResources, LiveReader } from './controller.ts';
 import { AggregatedDiscovery } from './aggregated-discovery.ts';
 import { isListedAsMetadata } from './cached-form.ts';
 import { resourceOfGroupKind, resourceOfKind, versionsOf } from './discover.ts';
+import { isObjectGone } from './not-found.ts';
 import { resourceName } from './resource-name.ts';
 
 /**
@@ -27,7 +28,7 @@ export function createLiveReader(client: RestClient, known: Map<string, Resource
       try {
         return await client.resource(resource).get(name, { namespace });
       } catch (error) {
-        if (isNotFound(error)) return undefined;
+        if (isObjectGone(error, resource as Resource)) return undefined;
         throw error;
       }
     },
@@ -35,6 +36,7 @@ export function createLiveReader(client: RestClient, known: Map<string, Resource
       const metadataOnly = isListedAsMetadata(resource as Resource);
       return listInPages(client.resource(resource), { namespace, limit: defaultPageSize, metadataOnly });
     },
+    page: (resource, limit, token) => readPage(client, resource, limit, token),
     ask<T extends KubeObject>(resource: Resource<T>, question: T): Promise<T> {
       return client.resource(resource).create(question);
     },
@@ -63,4 +65,20 @@ export function createLiveReader(client: RestClient, known: Map<string, Resource
       return discovered;
     },
   };
+}
+
+async function readPage(
+  client: RestClient,
+  resource: Resource,
+  limit: number,
+  token: string | undefined,
+): Promise<KubeList<KubeObject>> {
+  const read = (from: string | undefined) =>
+    client.resource(resource).list({ limit, continue: from, metadataOnly: true });
+  try {
+    return await read(token);
+  } catch (error) {
+    if (!isExpired(error)) throw error;
+    return read((error as StatusError).status.metadata?.continue);
+  }
 }

@@ -6,6 +6,7 @@ import type { KubeObject } from '@wherry/apimachinery';
  * retried after a delay.
  */
 export interface Plan<M = unknown> {
+  readonly rewrite?: readonly RewriteStep[] | undefined;
   readonly patch?: readonly PatchStep[] | undefined;
   /**
    * Objects are created in batches of 1, 2, 4, and so on, so that a quota or an invalid template costs only one
@@ -100,6 +101,15 @@ export interface PatchStep {
   readonly verify?: Verification | undefined;
 }
 
+/** Stores an object again without a change. The next reconcile does not wait until a cache shows this. */
+export interface RewriteStep {
+  readonly resource: string;
+  /** The API version for the request, such as `v1`. */
+  readonly version: string;
+  readonly namespace: string | undefined;
+  readonly name: string;
+}
+
 export interface DeleteStep {
   readonly resource: string;
   readonly namespace: string | undefined;
@@ -118,6 +128,7 @@ export interface DeleteCollectionStep {
 }
 
 type StepVerb =
+  | 'rewrite'
   | 'patch'
   | 'create'
   | 'update'
@@ -134,6 +145,8 @@ export interface StepFailure {
   readonly resource: string;
   readonly namespace: string | undefined;
   readonly name: string;
+  /** The HTTP status, if there was a response. */
+  readonly code?: number | undefined;
   /** The reason in the apiserver's Status, such as AlreadyExists. Empty if there was no response. */
   readonly reason: string;
   readonly message: string;

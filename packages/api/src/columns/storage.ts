@@ -1,4 +1,4 @@
-import type { KubeObject } from '@wherry/apimachinery';
+import { formatGroupResource, type KubeObject } from '@wherry/apimachinery';
 import { storageClassOf } from '../logic/volume-binding.ts';
 import type { Column } from '../resource.ts';
 import type { PersistentVolumeClaim } from '../types/core/persistent-volume-claim.ts';
@@ -12,6 +12,7 @@ import {
   type VolumeAttachment,
   type VolumeAttributesClass,
 } from '../types/storage.ts';
+import { hasMigrationCondition, type StorageVersionMigration } from '../types/storage-migration.ts';
 import { ageColumn, column, nameColumn, wideColumn } from './column.ts';
 
 const unsetValue = '<unset>';
@@ -163,6 +164,15 @@ export const csiStorageCapacityColumns: readonly Column<CSIStorageCapacity>[] = 
   nameColumn,
   column('StorageClassName', 'Name of the StorageClass.', ({ storageClassName }) => storageClassName),
   column('Capacity', 'Available capacity.', ({ capacity }) => capacity ?? '<unset>'),
+];
+
+export const storageVersionMigrationColumns: readonly Column<StorageVersionMigration>[] = [
+  nameColumn,
+  column('Resource', 'Resource whose objects are written again.', ({ spec }) => formatGroupResource(spec.resource)),
+  column('Status', 'Running, Succeeded or Failed; Unknown before the start.', (migration) => {
+    const types = ['Succeeded', 'Failed', 'Running'] as const;
+    return types.find((type) => hasMigrationCondition(migration, type)) ?? 'Unknown';
+  }),
 ];
 
 export const volumeAttributesClassColumns: readonly Column<VolumeAttributesClass>[] = [

@@ -3,6 +3,7 @@ import {
   csiNodeColumns,
   csiStorageCapacityColumns,
   storageClassColumns,
+  storageVersionMigrationColumns,
   volumeAttachmentColumns,
   volumeAttributesClassColumns,
 } from '../columns/storage.ts';
@@ -80,5 +81,6 @@ export const storageVersionMigrations: Resource<StorageVersionMigration> = defin
   plural: 'storageversionmigrations',
   namespaced: false,
   schema: StorageVersionMigration,
+  columns: storageVersionMigrationColumns,
   subresources: ['status'],
 });

@@ -42,3 +42,11 @@ export const StorageVersionMigration = object(
   },
 );
 export type StorageVersionMigration = Static<typeof StorageVersionMigration>;
+
+/** Whether a condition of a migration is true. */
+export function hasMigrationCondition(
+  { status }: StorageVersionMigration,
+  type: 'Running' | 'Succeeded' | 'Failed',
+): boolean {
+  return status?.conditions?.some((condition) => condition.type === type && condition.status === 'True') === true;
+}

@@ -98,4 +98,5 @@ export const clusterStrategies: readonly (readonly [string, Strategy])[] = [
   ['flowcontrol.apiserver.k8s.io/flowschemas', { countsGeneration: true, ...statusAlone }],
   ['flowcontrol.apiserver.k8s.io/prioritylevelconfigurations', { countsGeneration: true, ...statusAlone }],
   ['apiregistration.k8s.io/apiservices', apiService],
+  ['storagemigration.k8s.io/storageversionmigrations', { ...statusAlone, ...withInitialStatus({}) }],
 ];

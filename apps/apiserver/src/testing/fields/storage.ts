@@ -122,8 +122,16 @@ const storageClass: Table = {
   },
 };
 
+const migrated = testsIn('apps/controller-manager/src/storage-migration/migration.integration.test.ts')(
+  'custom resources are stored in the new version',
+);
+
 export const storageTables = {
   'v1 PersistentVolume': persistentVolume,
   'v1 PersistentVolumeClaim': persistentVolumeClaim,
   'storage.k8s.io/v1 StorageClass': storageClass,
+  'storagemigration.k8s.io/v1 StorageVersionMigration': {
+    ...withStatus,
+    spec: { resource: { 'group resource': migrated } },
+  },
 };

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hasMigrationCondition, secrets, storageVersionMigrations } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
-import { openMemoryStore } from '@wherry/store';
+import { openMemoryStore, type Storage } from '@wherry/store';
 import { expect, test } from 'vitest';
 import { parseEncryptionConfiguration } from '../../apps/apiserver/src/storage/encryption/configuration.ts';
 import { EncryptedStorage } from '../../apps/apiserver/src/storage/encryption/encrypted-storage.ts';
@@ -33,7 +33,7 @@ test('a migration encrypts even an immutable Secret with the new key, and change
   await cluster.start([storageVersionMigrator()]);
   const metadata = { namespace: 'default', name: 'password' };
   await cluster.client.resource(secrets).create({ metadata, immutable: true, stringData: { a: 'b' } });
-  const read = async (from: Pick<EncryptedStorage, 'get'>) =>
+  const read = async (from: Storage) =>
     Buffer.from((await from.get('/registry/secrets/default/password')).kv!.value).toString();
   const before: unknown = JSON.parse(await read(storage));
 

@@ -79,6 +79,7 @@ async function readPage(
     return await read(token);
   } catch (error) {
     if (!isExpired(error)) throw error;
-    return read((error as StatusError).status.metadata?.continue);
+    const next = (error as StatusError).status.metadata?.['continue'];
+    return read(typeof next === 'string' ? next : undefined);
   }
 }

@@ -28,6 +28,7 @@ const pages: { page: string; includes?: PageOptions['includes'] }[] = [
   { page: 'docs/settings.md' },
   { page: 'docs/networking.md' },
   { page: 'docs/encryption-at-rest.md' },
+  { page: 'docs/storage-migration.md' },
   { page: 'docs/audit-log.md' },
   { page: 'docs/admission.md' },
   { page: 'docs/cis.md' },

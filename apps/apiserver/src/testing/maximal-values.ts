@@ -316,6 +316,7 @@ export const schemaValues: Readonly<Record<string, Values>> = {
   'io.k8s.api.networking.v1.IngressLoadBalancerIngress': { ip: '192.0.2.9', hostname: 'lb.example.com' },
   'io.k8s.api.networking.v1.IPBlock': { cidr: '10.0.0.0/8', except: ['10.1.0.0/16'] },
   'io.k8s.api.networking.v1.NetworkPolicyPort': { port: 80, endPort: 81 },
+  'io.k8s.api.storagemigration.v1.StorageVersionMigrationStatus': { resourceVersion: '1' },
   'io.k8s.api.networking.v1.ServiceCIDRSpec': { cidrs: ['10.97.0.0/16'] },
   'io.k8s.api.networking.v1.ParentReference': { resource: 'services', group: null, name: 's', namespace: 'default' },
   'io.k8s.api.discovery.v1.EndpointSlice': { addressType: 'IPv4' },

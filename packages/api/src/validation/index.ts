@@ -97,6 +97,7 @@ import {
   validateVolumeAttributesClassUpdate,
 } from './storage/storage-class.ts';
 import { validateVolumeAttachment, validateVolumeAttachmentUpdate } from './storage/volume-attachment.ts';
+import { validateMigration, validateMigrationStatus, validateMigrationUpdate } from './apiserver/storage-migration.ts';
 import { errorsAddedByUpdate, errorsNotInherited, errorsOfNewerRules } from './stored-errors.ts';
 import {
   validateHorizontalPodAutoscaler,
@@ -274,6 +275,11 @@ const validatorsByKind: Readonly<Record<string, Validator>> = {
   'storage.k8s.io/VolumeAttributesClass': {
     create: validateVolumeAttributesClass,
     update: validateVolumeAttributesClassUpdate,
+  },
+  'storagemigration.k8s.io/StorageVersionMigration': {
+    create: validateMigration,
+    update: validateMigrationUpdate,
+    status: validateMigrationStatus,
   },
 };
 

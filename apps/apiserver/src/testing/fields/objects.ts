@@ -31,6 +31,7 @@ export const plainObjects: Readonly<Record<string, object>> = {
   'discovery.k8s.io/v1 EndpointSlice': { addressType: 'IPv4', endpoints: [{ addresses: ['192.0.2.7'] }] },
   'networking.k8s.io/v1 NetworkPolicy': { spec: { ingress: [{ from: peers }], egress: [{ to: peers }] } },
   'networking.k8s.io/v1 ServiceCIDR': { spec: { cidrs: ['10.200.0.0/24'] } },
+  'storagemigration.k8s.io/v1 StorageVersionMigration': { spec: { resource: { resource: 'secrets' } } },
   'policy/v1 PodDisruptionBudget': { spec: { minAvailable: 1 } },
   'storage.k8s.io/v1 StorageClass': { provisioner: 'wherry.io/local-path' },
   'storage.k8s.io/v1 CSIDriver': { spec: {} },

@@ -248,6 +248,12 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
     allowResources('update', 'core', 'pods/finalizers'),
     writeEvents,
   ],
+  'storage-version-migrator-controller': [
+    allowResources('list patch', '*', '*'),
+    allowResources('get', 'apiextensions.k8s.io', 'customresourcedefinitions'),
+    allowResources('patch', 'apiextensions.k8s.io', 'customresourcedefinitions/status'),
+    allowResources('update', 'storagemigration.k8s.io', 'storageversionmigrations/status'),
+  ],
   'ttl-after-finished-controller': [allowResources('get list watch delete', 'batch', 'jobs'), writeEvents],
   'ttl-controller': [allowResources('update patch list watch', 'core', 'nodes'), writeEvents],
   'validatingadmissionpolicy-status-controller': [

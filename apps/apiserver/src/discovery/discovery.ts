@@ -4,6 +4,7 @@ import type { Served } from '../registry/served.ts';
 import { jsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
 import type { SubresourceTable } from '../verbs/handler.ts';
 import type { ApiGroup, GroupVersions } from './group-versions.ts';
+import { verbsForClient } from './older-collector.ts';
 import type { OpenApiEndpoints } from './openapi.ts';
 import { subresourceInfo } from './subresource-info.ts';
 
@@ -49,9 +50,9 @@ export class Discovery {
     }
     const [, root, first, second, more] = path.split('/');
     if (more !== undefined) return undefined;
-    if (root === 'api' && first === 'v1' && second === undefined) return this.#resourceList('', 'v1');
+    if (root === 'api' && first === 'v1' && second === undefined) return this.#resourceList(context, '', 'v1');
     if (root !== 'apis' || first === undefined || first === '') return undefined;
-    if (second !== undefined) return this.#resourceList(first, second);
+    if (second !== undefined) return this.#resourceList(context, first, second);
     const group = this.#groups.group(first);
     return group && jsonAnswer(200, { kind: 'APIGroup', apiVersion: 'v1', ...apiGroup(group) });
   }
@@ -63,11 +64,11 @@ export class Discovery {
     return { status: 200, contentType, body, length: lengthOf(body), headers: { vary: 'Accept' } };
   }
 
-  #resourceList(group: string, version: string): Answer | undefined {
+  #resourceList(context: RequestContext, group: string, version: string): Answer | undefined {
     const found = this.#groups.find(group, version);
     if (!found) return undefined;
     const resources = found.resources.flatMap((served) => [
-      apiResource(served),
+      apiResource(served, context),
       ...this.#subresourcesOf(served).map((name) => apiSubresource(served, name)),
     ]);
     return jsonAnswer(200, {
@@ -249,14 +250,14 @@ function names({ resource }: Served): object {
   };
 }
 
-function apiResource(served: Served) {
+function apiResource(served: Served, context: RequestContext) {
   const { resource, cache } = served;
   return {
     name: resource.plural,
     singularName: resource.singular,
     namespaced: resource.namespaced,
     kind: resource.kind,
-    verbs: verbsOf(served),
+    verbs: verbsForClient(verbsOf(served), resource, context),
     ...names(served),
     ...(resource.stored === false ? {} : { storageVersionHash: storageHash(cache.encoding) }),
   };

@@ -108,7 +108,8 @@ async function orNone<T>(answer: Promise<T>): Promise<T | undefined> {
 async function resourcesIn(client: RestClient, groupVersion: string): Promise<DiscoveredResource[]> {
   const [version = '', group = ''] = groupVersion.split('/').toReversed();
   const path = group === '' ? `/api/${pathSegment(version)}` : `/apis/${pathSegment(group)}/${pathSegment(version)}`;
-  const { resources } = await client.request<ResourceList>({ method: 'GET', path });
+  // Without the parameter, the apiserver takes this client for version 0.3.0, and offers no watches of newer kinds.
+  const { resources } = await client.request<ResourceList>({ method: 'GET', path, query: { allKinds: 'true' } });
   return resources
     .filter((item) => !item.name.includes('/'))
     .map((item) => {

@@ -135,7 +135,7 @@ else
 fi
 load_selinux_module "$work"
 label_node "$work"
-if ! output=$("$work/bin/wherry" version --client 2>&1); then
+if ! output=$(KUBERC=off "$work/bin/wherry" version --client 2>&1); then
   fail "Wherry does not run on this host (it requires glibc 2.28 and libstdc++: $install $library): $output"
 fi
 

@@ -51,5 +51,6 @@ async function readConnection(
   if (!flags.login) return loadKubeconfig({ path, context });
   const config = (path === undefined && inClusterConfig()) || loadKubeconfig({ path, context }).config;
   // Requests of users who log in must have no other credentials than theirs.
-  return { config: { servers: config.servers, ca: config.ca, tlsServerName: config.tlsServerName } };
+  const { servers, ca, tlsServerName, proxyUrl } = config;
+  return { config: { servers, ca, tlsServerName, proxyUrl } };
 }

@@ -24,6 +24,7 @@ const code = await runProgram(process.argv.slice(2), wherryCommands, {
   env: process.env,
   cwd: process.cwd(),
   signal: stop.signal,
+  executablePath: async () => (await import('@wherry/bundle/program-path')).launcherPath(),
   lookUpHost: async (name: string) => (await import('node:dns/promises')).lookup(name, { all: true }),
   now: () => new Date(),
 });

@@ -32,6 +32,13 @@ export function programPath(app: string): string {
   return resolveFromModule(isBundle ? `./${app}.mjs` : `../../../apps/${source}`);
 }
 
+/** Returns the executable file of the command `wherry`. */
+export function launcherPath(): string {
+  if (!isBundle) return resolveFromModule('../../../apps/wherry/bin/wherry');
+  const ofNpmPackage = resolveFromModule('../bin/wherry.cjs');
+  return existsSync(ofNpmPackage) ? ofNpmPackage : resolveFromModule('../bin/wherry');
+}
+
 /** Returns the path of a file or folder in deploy/, such as `cluster-dns.yaml`. */
 export function deployFilePath(name: string): string {
   return resolveFromModule(isBundle ? `../deploy/${name}` : `../../../deploy/${name}`);

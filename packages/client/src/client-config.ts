@@ -17,6 +17,8 @@ export interface ClientConfig {
   readonly insecureSkipTlsVerify?: boolean | undefined;
   /** Name to verify the server certificate against, if it differs from the host in the URL. */
   readonly tlsServerName?: string | undefined;
+  /** Proxy for all connections, with the scheme http, https or socks5. The URL can have a user and a password. */
+  readonly proxyUrl?: string | undefined;
   /** Credential plugin that provides a new token when the current one has expired. */
   readonly exec?: ExecPlugin | undefined;
   /** Expiration time of `token`, if `exec` provided it. */

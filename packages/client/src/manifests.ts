@@ -13,8 +13,13 @@ const lastKinds = ['APIService', 'IngressClass', 'ValidatingWebhookConfiguration
 /**
  * Parses the documents of a manifest in YAML or JSON, one after another. Empty documents are skipped.
  * @param invalid creates the error for a mistake, such as `line 6: key "a" already set in map`
+ * @param onDuplicate receives the messages about duplicate keys, which are then no errors
  */
-export function* manifestDocuments(text: string, invalid: (reason: string) => Error): Generator {
+export function* manifestDocuments(
+  text: string,
+  invalid: (reason: string) => Error,
+  onDuplicate?: (message: string) => void,
+): Generator {
   const json = /^\s*\{/.test(text) ? parseIfJson(text) : undefined;
   if (json !== undefined) {
     yield withItemTypes(json);
@@ -27,7 +32,10 @@ export function* manifestDocuments(text: string, invalid: (reason: string) => Er
     const [problem] = errors;
     if (problem) throw invalid(`line ${lineAt(problem.pos[0])}: ${problem.message.split('\n')[0]}`);
     const { value, duplicates } = yamlToData(contents, { lineAt, invalid, maxBytes: maxExpandedBytes });
-    if (duplicates[0] !== undefined) throw invalid(duplicates[0]);
+    for (const message of duplicates) {
+      if (onDuplicate === undefined) throw invalid(message);
+      onDuplicate(message);
+    }
     if (value !== null && value !== undefined) yield withItemTypes(value);
   }
 }

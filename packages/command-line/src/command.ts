@@ -43,6 +43,8 @@ export interface CommandEntry {
   readonly group: string;
   readonly summary: string;
   load(): Promise<CommandSpec>;
+  /** Whether the user's kuberc applies to the command. Otherwise the file is not even read. */
+  readonly usesKuberc?: boolean;
   /** Returns the path of the kubeconfig for a user who has none. By default, the command behaves like kubectl. */
   readonly defaultKubeconfig?: (env: Io['env']) => Promise<string>;
 }
@@ -55,4 +57,8 @@ interface TypedCommand<F extends Flags> extends Omit<CommandSpec, 'flags' | 'run
 /** Defines a command. The parameter types of its `run` function follow from its flags. */
 export function defineCommand<F extends Flags>(spec: TypedCommand<F>): CommandSpec {
   return { ...spec, run: (invocation) => spec.run(invocation as unknown as Invocation<F>) };
+}
+
+export function subcommandNamed({ subcommands }: CommandSpec, word: string): CommandSpec | undefined {
+  return subcommands?.find(({ name, aliases }) => name === word || aliases?.includes(word));
 }

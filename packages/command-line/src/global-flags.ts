@@ -16,8 +16,12 @@ export const globalFlags = {
     "If true, the server's certificate will not be checked for validity. This will make your HTTPS connections insecure",
   ),
   kubeconfig: string('Path to the kubeconfig file to use for CLI requests.'),
+  kuberc: string(
+    "Path to the file with preferences for kubectl's commands (default: $KUBERC, or ~/.kube/kuberc). KUBERC=off turns them off.",
+  ),
   namespace: string('If present, the namespace scope for this CLI request', '', { short: 'n' }),
   password: string('Password for basic authentication to the API server'),
+  'proxy-url': string('The http, https or socks5 URL of a proxy for the connections to the API server'),
   'request-timeout': string(
     'The length of time to wait before giving up on a single server request, such as 1s, 2m, 3h. Zero means no timeout.',
     '0',

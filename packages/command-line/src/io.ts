@@ -15,6 +15,8 @@ export interface Io {
   readonly signal: AbortSignal;
   /** The name by which the apiserver knows the program. Defaults to `wherry`. */
   readonly program?: string;
+  /** Returns the path of the file that starts this program. Plugins receive it as KUBECTL_PATH. */
+  readonly executablePath?: () => Promise<string>;
   /** Resolves a name as `dns.lookup` does. The playground and most tests have no resolver. */
   readonly lookUpHost?: ((name: string) => Promise<readonly { address: string }[]>) | undefined;
   now(): Date;

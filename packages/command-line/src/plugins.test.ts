@@ -41,6 +41,12 @@ test('wherry- plugins take precedence over kubectl- plugins, and dashes are writ
   expect(await runPlugin(['my-tool'], io())).toBe(5);
 });
 
+test('a plugin receives the path of this program, and not that of an outer one', async () => {
+  plugin('kubectl-foo', 'test "$KUBECTL_PATH" = /opt/wherry');
+  const env = { ...io().env, KUBECTL_PATH: '/outer/kubectl' };
+  expect(await runPlugin(['foo'], { ...io(), env, executablePath: async () => '/opt/wherry' })).toBe(0);
+});
+
 test('all plugins are listed, even if they are not executable', async () => {
   plugin('kubectl-a', '');
   plugin('kubectl-b', '', 0o644);

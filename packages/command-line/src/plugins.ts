@@ -5,7 +5,7 @@ import { fileErrorReason } from './errors.ts';
 import type { Io } from './io.ts';
 
 const prefixes = ['wherry-', 'kubectl-'];
-const extension = process.platform === 'win32' ? '.exe' : '';
+export const programExtension: string = process.platform === 'win32' ? '.exe' : '';
 
 /** A program on PATH whose name starts with `wherry-` or `kubectl-`. */
 export interface Plugin {
@@ -37,7 +37,7 @@ export async function findPlugins(
   return plugins;
 }
 
-async function isExecutable(file: string): Promise<boolean> {
+export async function isExecutable(file: string): Promise<boolean> {
   try {
     await access(file, constants.X_OK);
     return (await stat(file)).isFile();
@@ -61,7 +61,7 @@ export async function runPlugin(argv: readonly string[], io: Io): Promise<number
     if (name.includes('/')) continue;
     for (const prefix of prefixes) {
       for (const folder of folders) {
-        const file = join(folder, prefix + name + extension);
+        const file = join(folder, prefix + name + programExtension);
         if (await isExecutable(file)) return await execute(file, argv.slice(length), io);
       }
     }
@@ -69,9 +69,10 @@ export async function runPlugin(argv: readonly string[], io: Io): Promise<number
   return undefined;
 }
 
-function execute(file: string, args: readonly string[], io: Io): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(file, [...args], { stdio: 'inherit', env: { ...io.env }, cwd: io.cwd });
+async function execute(file: string, args: readonly string[], io: Io): Promise<number> {
+  const env = { ...io.env, KUBECTL_PATH: await io.executablePath?.() };
+  return await new Promise((resolve, reject) => {
+    const child = spawn(file, [...args], { stdio: 'inherit', env, cwd: io.cwd });
     child.once('error', reject);
     child.once('exit', (code, signal) => resolve(code ?? (signal ? 1 : 0)));
   });

@@ -1,10 +1,12 @@
 import { Command, Option } from 'commander';
-import type { CommandEntry, CommandSpec, Invocation } from './command.ts';
+import { type CommandEntry, type CommandSpec, type Invocation, subcommandNamed } from './command.ts';
 import { CliError, explainError, UsageError } from './errors.ts';
 import { firstOperand, FlagError, type Flags, type SplitArguments, parseFlagValue, splitArguments } from './flags.ts';
 import { globalFlags } from './global-flags.ts';
 import { commandHelp, flagsHelp, programHelp } from './help.ts';
 import type { Io } from './io.ts';
+import type { AppliedKuberc } from './kuberc/apply-kuberc.ts';
+import { findKuberc } from './kuberc/location.ts';
 import { Session } from './session.ts';
 
 /**
@@ -24,20 +26,24 @@ export async function runProgram(argv: readonly string[], entries: readonly Comm
       io.stdout.write(`The following options can be passed to any command:\n\n${flagsHelp(globalFlags)}`);
       return 0;
     }
-    const entry = entries.find((e) => e.name === name);
+    const kuberc = await loadKuberc(argv, at, entries, io);
+    const words = kuberc?.argv ?? argv;
+    const entry = entries.find((e) => e.name === words[at]);
     if (!entry) {
       const { handleUnknownCommand } = await import('./unknown-command.ts');
       return await handleUnknownCommand(argv, name, entries, io);
     }
-    const found = findSubcommand(await entry.load(), [...argv.slice(0, at), ...argv.slice(at + 1)]);
+    const found = findSubcommand(await entry.load(), words.toSpliced(at, 1));
     path = ['wherry', ...found.path].join(' ');
     if (wantsHelp(found.rest) || !found.spec.run) {
       io.stdout.write(commandHelp(found.spec, path));
       return 0;
     }
     const flags: Flags = { ...globalFlags, ...found.spec.flags };
-    const split = splitArguments(found.rest, flags);
-    session = new Session(parseGlobalFlags(split, flags), io, entry.defaultKubeconfig);
+    const typed = splitArguments(found.rest, flags);
+    const split = kuberc?.addFlags(found.path, flags, typed) ?? typed;
+    const connection = { ...parseGlobalFlags(split, flags), pluginPolicy: kuberc?.pluginPolicy };
+    session = new Session(connection, io, entry.defaultKubeconfig);
     const { deferredErrors } = session;
     await dispatch(found.spec, found.path, flags, split, { io, session, path, commands: entries }).catch(
       (error: unknown) => deferredErrors.push(error),
@@ -51,6 +57,20 @@ export async function runProgram(argv: readonly string[], entries: readonly Comm
   } finally {
     await session?.[Symbol.asyncDispose]();
   }
+}
+
+/** Applies the kuberc to the commands that use it, and to unknown names, which may be aliases. */
+async function loadKuberc(
+  argv: readonly string[],
+  at: number,
+  entries: readonly CommandEntry[],
+  io: Io,
+): Promise<AppliedKuberc | undefined> {
+  if (entries.some(({ name, usesKuberc }) => name === argv[at] && !usesKuberc)) return undefined;
+  const location = findKuberc(argv, io.env);
+  if (location === undefined) return undefined;
+  const { applyKuberc } = await import('./kuberc/apply-kuberc.ts');
+  return await applyKuberc(location, { argv, at }, entries, io);
 }
 
 function parseGlobalFlags(split: SplitArguments, flags: Flags): Record<string, unknown> {
@@ -114,7 +134,7 @@ function findSubcommand(
     if (wantsHelp(rest) && firstOperand(rest, globalFlags) === rest.length) break;
     const at = firstOperand(rest, { ...globalFlags, ...spec.flags });
     const name = rest[at];
-    const next = spec.subcommands.find((s) => s.name === name || (name !== undefined && s.aliases?.includes(name)));
+    const next = subcommandNamed(spec, name ?? '');
     if (!next) {
       if (name !== undefined && !spec.run) {
         const names = ['wherry', ...path].join(' ');

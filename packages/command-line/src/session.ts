@@ -6,10 +6,12 @@ import { kubernetesVersion } from '@wherry/build-info/kubernetes';
 import type { ClientConfig, LoadedKubeconfig, RestClient, RestRequest } from '@wherry/client';
 import { CliError, throwCollected, UnprefixedError } from './errors.ts';
 import type { Io } from './io.ts';
+import type { PluginPolicy } from './kuberc/plugin-policy.ts';
 
 /** Global flags of the command line. Flags that were not given are undefined. */
 export interface ConnectionFlags {
   readonly kubeconfig?: string;
+  readonly kuberc?: string;
   readonly context?: string;
   readonly cluster?: string;
   readonly user?: string;
@@ -31,6 +33,9 @@ export interface ConnectionFlags {
   readonly 'client-key'?: string;
   readonly 'tls-server-name'?: string;
   readonly 'request-timeout'?: string;
+  readonly 'proxy-url'?: string;
+  /** The policy of the kuberc. It is kept with the flags, so that every session with the same flags obeys it. */
+  readonly pluginPolicy?: PluginPolicy | undefined;
 }
 
 /**
@@ -184,15 +189,17 @@ export class Session implements AsyncDisposable {
 
   /** Adds the credentials from the kubeconfig's credential plugin, unless the command line contains credentials. */
   async #withPlugin(config: ClientConfig): Promise<ClientConfig> {
-    const { exec } = config;
-    if (exec === undefined) return config;
+    if (config.exec === undefined) return config;
     if (this.flags.token || this.flags['client-certificate']) return { ...config, exec: undefined };
+    const { allowedPlugin } = await import('./kuberc/plugin-policy.ts');
+    const { pluginPolicy = { type: 'AllowAll' } } = this.flags;
+    const exec = { ...config.exec, command: await allowedPlugin(config.exec.command, pluginPolicy, this.#io) };
     const { runExecPlugin } = await import('@wherry/client');
     const { env, stdin, signal } = this.#io;
     try {
       const found = await runExecPlugin(exec, config, { env, interactive: stdin.isTTY === true, signal });
       const { token, cert = config.cert, key = config.key, expiresAtMs: tokenExpiresAtMs } = found;
-      return { ...config, token, cert, key, tokenExpiresAtMs };
+      return { ...config, exec, token, cert, key, tokenExpiresAtMs };
     } catch (error) {
       throw new CliError((error as Error).message);
     }
@@ -222,6 +229,7 @@ async function overrideConfig(config: ClientConfig, flags: ConnectionFlags): Pro
     key: key ?? config.key,
     insecureSkipTlsVerify: insecure ?? config.insecureSkipTlsVerify,
     tlsServerName: flags['tls-server-name'] || config.tlsServerName,
+    proxyUrl: flags['proxy-url'] || config.proxyUrl,
     ...(flags.token ? { token: flags.token, tokenFile: undefined } : {}),
     ...(flags.as
       ? {

@@ -14,6 +14,8 @@ function entry(group: string, name: string, summary: string, load: () => Promise
     name,
     group,
     summary,
+    // The command `kuberc` must be able to create and repair the file.
+    usesKuberc: name !== 'kuberc',
     async load() {
       const [{ withKustomize }, { withSharedFlagRules }, command] = await Promise.all([
         import('./commands/kustomize.ts'),
@@ -237,6 +239,12 @@ export const kubectlCommands: readonly CommandEntry[] = [
     async () => (await import('./commands/server-info/api-resources.ts')).apiVersions,
   ),
   entry(other, 'config', 'Modify kubeconfig files', async () => (await import('./commands/config/config.ts')).config),
+  entry(
+    other,
+    'kuberc',
+    'Show and change aliases, default flags and the policy for credential plugins',
+    async () => (await import('./commands/kuberc/kuberc.ts')).kuberc,
+  ),
   entry(
     other,
     'plugin',

@@ -1,4 +1,6 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '@wherry/harness/wait';
@@ -187,4 +189,39 @@ test.each([
   const stdin = '{apiVersion: v1, kind: Pod, metadata: {name: local}, spec: {containers: [{name: a}]}}';
   const line = `patch --local -f - --type=${type} -p ${patch} -o jsonpath={.spec.containers[*].name}`;
   expect(await cluster.wherry(line, { stdin })).toEqual({ code: 0, out: names, err: '' });
+});
+
+describe('changes of kubectl 1.37', () => {
+  test('explain --max-depth limits the levels of --recursive', async () => {
+    const all = await out('explain service.spec -R');
+    expect(await out('explain service.spec -R --max-depth=2')).toBe(all.replaceAll(/^ {6}.*\n/gm, ''));
+    expect(all).toMatch(/^ {6}timeoutSeconds/m);
+    expect(await err('explain service --max-depth=1')).toBe('error: --max-depth requires --recursive\n');
+    expect(await err('explain service -R --max-depth=-1')).toBe('error: --max-depth must be non-negative\n');
+  });
+
+  test('only the owner can read the files of cluster-info dump', async () => {
+    await out('cluster-info dump --namespaces=kube-public --output-directory=dump');
+    const modeOf = (name: string): number => statSync(join(cluster.directory, name)).mode & 0o777;
+    expect(['dump', 'dump/kube-public', 'dump/nodes.json'].map(modeOf)).toEqual([0o700, 0o700, 0o600]);
+  });
+
+  test.for([
+    ['get ns -L a -o custom-columns=NAME:.metadata.name', '--label-columns has no effect'],
+    ['annotate ns default --list -o yaml', '--output has no effect'],
+    ['exec pod/none sh -- date', 'these arguments before -- are ignored: sh'],
+  ] as const)('%s gives a warning', async ([line, warning]) => {
+    expect((await cluster.wherry(line)).err).toContain(`Warning: ${warning}`);
+  });
+
+  test('--proxy-url replaces the proxy-url of the kubeconfig', async () => {
+    await using proxy = createServer((socket) => socket.resume().end('HTTP/1.1 403 Forbidden\r\n\r\n'));
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    const address = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    const env = { KUBECONFIG: join(cluster.directory, 'with-proxy') };
+    writeFileSync(env.KUBECONFIG, readFileSync(join(cluster.directory, 'config')));
+    await out(`config set-cluster test --proxy-url=ftp://${address}`, { env });
+    expect(await err('get ns', { env })).toContain("invalid 'proxy-url'");
+    expect(await err(`get ns --proxy-url=http://${address}`, { env })).toContain(`proxyconnect ${address}: 403`);
+  });
 });

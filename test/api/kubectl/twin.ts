@@ -14,7 +14,9 @@ const resources = Object.entries({
   'apis/rbac.authorization.k8s.io/v1': 'clusterrolebindings clusterroles rolebindings roles',
   'apis/scheduling.k8s.io/v1': 'priorityclasses',
   'apis/storage.k8s.io/v1': 'storageclasses',
-  'apis/certificates.k8s.io/v1': 'certificatesigningrequests',
+  'apis/certificates.k8s.io/v1': 'certificatesigningrequests clustertrustbundles podcertificaterequests',
+  'apis/resource.k8s.io/v1': 'devicetaintrules',
+  'apis/storagemigration.k8s.io/v1': 'storageversionmigrations',
   'apis/apiextensions.k8s.io/v1': 'customresourcedefinitions',
 }).flatMap(([group, names]) => names.split(' ').map((name) => `/${group}/${name}`));
 

@@ -16,6 +16,7 @@ test('a pod is related to all that it uses, each once', () => {
       { secret: { secretName: 'key' } },
       { persistentVolumeClaim: { claimName: 'data' } },
       { projected: { sources: [{ configMap: { name: 'kube-root-ca.crt' } }] } },
+      { projected: { sources: [{ clusterTrustBundle: { name: 'roots' } }, { clusterTrustBundle: {} }] } },
       { emptyDir: {} },
     ],
     containers: [
@@ -29,6 +30,7 @@ test('a pod is related to all that it uses, each once', () => {
     'Uses configmaps/kube-root-ca.crt',
     'Uses secrets/key',
     'Uses persistentvolumeclaims/data',
+    'Uses clustertrustbundles/roots',
     'Acts as serviceaccounts/web',
   ]);
 });

@@ -45,7 +45,7 @@ const commonKinds = [
 ];
 /** Well-known kinds that own nothing. */
 const ownsNothing =
-  /^(Pod|ConfigMap|Secret|Node|Namespace|Event|ServiceAccount|Role|ClusterRole|RoleBinding|ClusterRoleBinding|PersistentVolume|PersistentVolumeClaim|StorageClass|Ingress|HTTPRoute|GRPCRoute|Lease|EndpointSlice|Endpoints|NetworkPolicy)$/;
+  /^(Pod|ConfigMap|Secret|Node|Namespace|Event|ServiceAccount|Role|ClusterRole|RoleBinding|ClusterRoleBinding|PersistentVolume|PersistentVolumeClaim|StorageClass|Ingress|HTTPRoute|GRPCRoute|Lease|EndpointSlice|Endpoints|NetworkPolicy|ClusterTrustBundle|PodCertificateRequest|StorageVersionMigration|DeviceTaintRule)$/;
 
 interface PodSpec {
   nodeName?: string;
@@ -54,7 +54,9 @@ interface PodSpec {
     configMap?: { name?: string };
     secret?: { secretName?: string };
     persistentVolumeClaim?: { claimName?: string };
-    projected?: { sources?: { configMap?: { name?: string }; secret?: { name?: string } }[] };
+    projected?: {
+      sources?: { configMap?: { name?: string }; secret?: { name?: string }; clusterTrustBundle?: { name?: string } }[];
+    };
   }[];
   containers?: Container[];
   initContainers?: Container[];
@@ -156,10 +158,19 @@ function usedObjects(spec: PodSpec | undefined, namespace: string | undefined): 
   return [
     ...(nodeName ? [{ title: 'Runs on', ref: { ...core('nodes'), name: nodeName } }] : []),
     ...used,
+    ...usedTrustBundles(spec),
     ...(serviceAccountName
       ? [{ title: 'Acts as', ref: { ...core('serviceaccounts'), namespace, name: serviceAccountName } }]
       : []),
   ];
+}
+
+/** Returns the ClusterTrustBundles that a pod mounts by name. */
+function usedTrustBundles({ volumes = [] }: PodSpec): Relation[] {
+  const sources = volumes.flatMap(({ projected }) => projected?.sources ?? []);
+  const names = new Set(sources.flatMap(({ clusterTrustBundle }) => clusterTrustBundle?.name ?? []));
+  const resource = { group: 'certificates.k8s.io', version: 'v1', plural: 'clustertrustbundles' };
+  return [...names].map((name) => ({ title: 'Uses', ref: { ...resource, name } }));
 }
 
 /** Returns links that only some kinds have, such as the link from a PersistentVolumeClaim to its volume. */

@@ -87,6 +87,11 @@ const nothing = async (): Promise<void> => undefined;
 export const mkdir = promised(mkdirSync);
 export const readdir = promised(readdirSync);
 export const readFile = promised(readFileSync);
+/** These files have no links. */
+export const realpath = promised((path: string) => {
+  statSync(path);
+  return resolve(path);
+});
 export const rename = promised(renameSync);
 export const rm = promised(rmSync);
 export const stat = promised(statSync);

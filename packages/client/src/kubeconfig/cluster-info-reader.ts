@@ -23,11 +23,11 @@ export class ClusterInfoReader {
 
   /** Returns the addresses of the apiservers. */
   async readServers(signal: AbortSignal): Promise<string[]> {
-    const { ca, tlsServerName } = this.#client.config;
+    const { ca, tlsServerName, proxyUrl } = this.#client.config;
     const servers = await this.#client.trustedServers(signal);
     if (!isDeepStrictEqual(this.#anonymous?.config.servers, servers)) this.close();
     const isReused = this.#anonymous !== undefined;
-    this.#anonymous ??= new RestClient({ servers, ca, tlsServerName }, { liveness });
+    this.#anonymous ??= new RestClient({ servers, ca, tlsServerName, proxyUrl }, { liveness });
     try {
       return await fetchServers(this.#anonymous, signal);
     } catch (error) {

@@ -87,11 +87,11 @@ function find<E extends { name: string }>(
 }
 
 function clusterConfig(cluster: NamedCluster['cluster']): Omit<ClientConfig, 'servers'> {
-  if (cluster['proxy-url']) throw new Error('proxy-url is not supported');
   return {
     ca: pem(cluster['certificate-authority-data'], cluster['certificate-authority'], 'certificate-authority'),
     insecureSkipTlsVerify: cluster['insecure-skip-tls-verify'],
     tlsServerName: cluster['tls-server-name'] || undefined,
+    proxyUrl: cluster['proxy-url'] || undefined,
   };
 }
 

@@ -61,6 +61,7 @@ function clusterInfo(config: ClientConfig): object {
     ...(config.tlsServerName ? { 'tls-server-name': config.tlsServerName } : {}),
     ...(config.insecureSkipTlsVerify ? { 'insecure-skip-tls-verify': true } : {}),
     ...(config.ca ? { 'certificate-authority-data': Buffer.from(config.ca).toString('base64') } : {}),
+    ...(config.proxyUrl ? { 'proxy-url': config.proxyUrl } : {}),
     config: null,
   };
 }

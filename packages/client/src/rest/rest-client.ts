@@ -1,3 +1,4 @@
+import type { Agent } from 'node:http';
 import { parseRoundedJson, stringifyRoundedJson, type KubeObject } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import { tracing } from '@wherry/basics';
@@ -27,7 +28,7 @@ import {
 import type { Http2Liveness } from '../transport/http2-transport.ts';
 import type { Upgraded } from '../transport/upgrade.ts';
 import { readBody, retryAfterDelay, retryAfterSeconds, toResponseError } from './response.ts';
-import { baseUrl, parseServer, pathOnServer } from './server-url.ts';
+import { baseUrl, parseProxy, parseServer, pathOnServer } from './server-url.ts';
 import { withVerification, type VerifyServer } from './verify-server.ts';
 
 export interface RestClientOptions {
@@ -59,6 +60,7 @@ export class RestClient implements RequestSender, AsyncDisposable {
   /** The original configuration. `useCertificate` and `useServers` do not change it. */
   readonly config: ClientConfig;
   #tls: TlsIdentity | undefined;
+  readonly #proxy: URL | undefined;
   readonly #credentials: Credentials;
   readonly #pool: ServerPool;
   readonly #observe: NonNullable<RestClientOptions['observe']>;
@@ -70,6 +72,7 @@ export class RestClient implements RequestSender, AsyncDisposable {
     const servers = config.servers.map(parseServer);
     if (servers.length === 0) throw new Error('no server is configured');
     this.config = config;
+    this.#proxy = config.proxyUrl ? parseProxy(config.proxyUrl) : undefined;
     this.#observe = options.observe ?? (() => undefined);
     this.#credentials = new Credentials(config);
     this.#warn = options.warn;
@@ -132,9 +135,9 @@ export class RestClient implements RequestSender, AsyncDisposable {
   /** Opens a WebSocket for exec, attach or port-forward. @throws {StatusError | ConnectionError} */
   async webSocket(path: string, query: Query, protocols: readonly string[], signal?: AbortSignal): Promise<WebSocket> {
     const { openWebSocket } = await import('../transport/web-socket.ts');
-    return this.#onSeparateConnection(signal, async (server, tls) => {
+    return this.#onSeparateConnection(signal, async (server, tls, agent) => {
       const url = new URL(server.origin.replace(/^http/, 'ws') + pathOnServer(server, path, query));
-      return openWebSocket(url, protocols, { tls, headers: await this.#credentials.headers(), signal });
+      return openWebSocket(url, protocols, { tls, agent, headers: await this.#credentials.headers(), signal });
     });
   }
 
@@ -160,10 +163,10 @@ export class RestClient implements RequestSender, AsyncDisposable {
   async upgrade(path: string, protocol: string, options: UpgradeOptions = {}): Promise<Upgraded> {
     const { openUpgrade } = await import('../transport/upgrade.ts');
     const { method, signal } = options;
-    return this.#onSeparateConnection(signal, async (server, tls) => {
+    return this.#onSeparateConnection(signal, async (server, tls, agent) => {
       const headers = { ...(await this.#credentials.headers()), ...options.headers };
       const url = new URL(server.origin + pathOnServer(server, path, options.query));
-      return openUpgrade(url, protocol, { tls, method, headers, signal });
+      return openUpgrade(url, protocol, { tls, agent, method, headers, signal });
     });
   }
 
@@ -211,7 +214,7 @@ export class RestClient implements RequestSender, AsyncDisposable {
     if (ownConnect !== undefined) return this.#verifying(async () => ownConnect());
     const tls = tlsIdentity(config);
     this.#tls = tls;
-    return this.#verifying((server, timing) => connect(server, tls, timing));
+    return this.#verifying((server, timing) => connect(server, tls, timing, this.#proxy));
   }
 
   #verifying(open: Connect): Connect {
@@ -225,13 +228,15 @@ export class RestClient implements RequestSender, AsyncDisposable {
   /** Opens a separate connection to the current server, or to the next one if the current server is unreachable. */
   async #onSeparateConnection<R>(
     signal: AbortSignal | undefined,
-    open: (server: URL, tls: TlsIdentity) => Promise<R>,
+    open: (server: URL, tls: TlsIdentity, agent: Agent | undefined) => Promise<R>,
   ): Promise<R> {
     if (this.#tls === undefined) throw new Error('a connection without sockets cannot be upgraded');
     for (let attempt = 0; ; attempt++) {
       const { transport, server } = await this.#pool.acquire(signal);
+      const proxy = this.#proxy;
+      const agent = proxy && (await import('../transport/proxy.ts')).createProxyAgent(proxy, server, this.#tls);
       try {
-        return await open(server, this.#tls);
+        return await open(server, this.#tls, agent);
       } catch (error) {
         if (!(error instanceof ConnectionError) || error.sent || attempt >= maxConnectionRetries) throw error;
         this.#pool.discard(transport);

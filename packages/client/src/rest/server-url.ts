@@ -14,6 +14,15 @@ export function parseServer(text: string): URL {
   return url;
 }
 
+/** Parses the URL of a proxy. The error does not repeat the text, which can contain a password. */
+export function parseProxy(text: string): URL {
+  const url = URL.parse(text);
+  if (url === null || url.hostname === '' || !['http:', 'https:', 'socks5:'].includes(url.protocol)) {
+    throw new Error("invalid 'proxy-url': it must have a host, and the scheme http, https, or socks5");
+  }
+  return url;
+}
+
 /**
  * Returns the path and query of a request, below the path of the server's URL. The URLs of servers behind a reverse
  * proxy can have a path.

@@ -1,6 +1,7 @@
 import type { Agent, ClientRequest } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { TlsIdentity } from '../client-config.ts';
+import { createProxyAgent } from './proxy.ts';
 import {
   toConnectionError,
   failedAfterConnect,
@@ -25,9 +26,13 @@ export class Http1Transport implements Transport {
   readonly #agent: Agent;
   #open = true;
 
-  constructor(server: URL, tls: TlsIdentity) {
+  constructor(server: URL, tls: TlsIdentity, proxy?: URL) {
     this.#server = server;
     const options = { keepAlive: true, keepAliveMsecs: keepAliveMs, maxSockets, scheduling: 'lifo' as const };
+    if (proxy !== undefined) {
+      this.#agent = createProxyAgent(proxy, server, tls, options);
+      return;
+    }
     this.#agent = server.protocol === 'https:' ? new HttpsAgent({ ...tls, ...options }) : new HttpAgent(options);
     if (server.protocol === 'https:' && tls.connectTls) this.#agent.createConnection = tls.connectTls;
   }

@@ -1,4 +1,4 @@
-import type { IncomingHttpHeaders } from 'node:http';
+import type { Agent, IncomingHttpHeaders } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { Duplex } from 'node:stream';
 import type { TlsIdentity } from '../client-config.ts';
@@ -25,6 +25,7 @@ export function openUpgrade(
   protocol: string,
   options: {
     tls?: TlsIdentity;
+    agent?: Agent | undefined;
     method?: string | undefined;
     headers: Readonly<Record<string, string | string[]>>;
     signal?: AbortSignal | undefined;
@@ -36,8 +37,8 @@ export function openUpgrade(
     if (signal?.aborted) return reject(signal.reason);
     const request = start(url, {
       ...(url.protocol === 'https:' ? options.tls : {}),
-      // An agent would reuse the socket for other requests.
-      agent: false,
+      // The global agent would reuse the socket for other requests.
+      agent: options.agent ?? false,
       method: options.method ?? 'POST',
       headers: { ...options.headers, connection: 'Upgrade', upgrade: protocol, 'content-length': 0 },
     });

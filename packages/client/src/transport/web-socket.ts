@@ -1,3 +1,4 @@
+import type { Agent } from 'node:http';
 import { WebSocket } from 'ws';
 import type { TlsIdentity } from '../client-config.ts';
 import { readErrorBody, responseError } from './response-error.ts';
@@ -12,7 +13,12 @@ const handshakeTimeoutMs = 30_000;
 export function openWebSocket(
   url: URL,
   protocols: readonly string[],
-  options: { tls: TlsIdentity; headers: Readonly<Record<string, string | string[]>>; signal?: AbortSignal | undefined },
+  options: {
+    tls: TlsIdentity;
+    agent?: Agent | undefined;
+    headers: Readonly<Record<string, string | string[]>>;
+    signal?: AbortSignal | undefined;
+  },
 ): Promise<WebSocket> {
   const { signal } = options;
   return new Promise((resolve, reject) => {
@@ -20,6 +26,7 @@ export function openWebSocket(
     const socket = new WebSocket(url, [...protocols], {
       // ws passes checkServerIdentity to Node, but declares another type for it.
       ...(options.tls as Omit<TlsIdentity, 'checkServerIdentity'>),
+      agent: options.agent,
       headers: options.headers,
       handshakeTimeout: handshakeTimeoutMs,
       perMessageDeflate: false,

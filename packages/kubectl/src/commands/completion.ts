@@ -152,7 +152,7 @@ _wherry_names() {
   _wherry_ask get "$1" -o jsonpath='{.items[*].metadata.name}{"\\n"}'
 }
 _wherry_ask() {
-  wherry "$@" "\${connection[@]}" --request-timeout=2s 2>/dev/null
+  WHERRY_COMPLETING=1 wherry "$@" "\${connection[@]}" --request-timeout=2s 2>/dev/null
 }`;
 
 /** Returns the completion script for zsh, which runs the bash script with zsh's bash emulation. */

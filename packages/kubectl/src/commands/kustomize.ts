@@ -60,7 +60,7 @@ async function build(directory: string, { env, cwd, signal }: Io): Promise<strin
   if (env[nestedVariable] !== undefined) throw new CliError(noBuilderMessage);
   // The builder must not read the name as a flag.
   const target = directory.startsWith('-') ? `./${directory}` : directory;
-  const options = { env: { ...env, [nestedVariable]: '1' }, cwd, signal, timeoutMs };
+  const options = { env: { ...env, [nestedVariable]: '1', KUBERC: 'off' }, cwd, signal, timeoutMs };
   for (const { program, command } of builders) {
     try {
       return await runProgram(program, [command, target], options);

@@ -50,10 +50,10 @@ async function announcedApiservers(config: ClientConfig): Promise<string[]> {
     await using client = new RestClient(access);
     return await client.request<ConfigMap>({ method: 'GET', path, timeoutMs });
   };
-  const { servers, ca, tlsServerName } = config;
+  const { servers, ca, tlsServerName, proxyUrl } = config;
   try {
     // Anonymous clients may read it, but kubelets may not.
-    const { data } = await Promise.any([read(config), read({ servers, ca, tlsServerName })]);
+    const { data } = await Promise.any([read(config), read({ servers, ca, tlsServerName, proxyUrl })]);
     return parseClusterInfo(data?.['kubeconfig'] ?? '').servers.map((server) => new URL(server).origin);
   } catch {
     // Clusters of `wherry up` have none. Then all servers of the kubeconfig count.

@@ -212,8 +212,8 @@ function pidFile(paths: ClusterPaths, name: string): string {
   return join(paths.run, `${name}.pid`);
 }
 
-/** Runs a `wherry` command as the administrator of the cluster, and returns its output. */
+/** Runs a `wherry` command as the administrator of the cluster, without the user's kuberc, and returns its output. */
 export async function runWherry(paths: Pick<ClusterPaths, 'adminKubeconfig'>, args: string[]): Promise<string> {
   const command = [programPath('wherry'), `--kubeconfig=${paths.adminKubeconfig}`, ...args];
-  return (await runProgram(process.execPath, command, { timeoutMs })).trim();
+  return (await runProgram(process.execPath, command, { timeoutMs, env: { KUBERC: 'off' } })).trim();
 }

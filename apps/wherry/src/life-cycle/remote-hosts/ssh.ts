@@ -39,6 +39,7 @@ const preamble = [
   'cd /',
   'umask 022',
   'unset KUBECONFIG',
+  'export KUBERC=off',
   'prefix=/usr/local',
   // The Debian package installs with the prefix /usr.
   'test -d $prefix/lib/wherry || test ! -d /usr/lib/wherry || prefix=/usr',

@@ -29,6 +29,8 @@ wherry exec -it deployment/web -- sh`,
       );
     }
     if (words.length === 0) throw new CliError('you must specify at least one command for the container');
+    const ignored = args.slice(args[0]?.includes('/') ? 1 : 2, argsBeforeDash);
+    if (ignored.length > 0) invocation.err(`Warning: these arguments before -- are ignored: ${ignored.join(' ')}\n`);
     const [pod] = await findPods(session, args.slice(0, argsBeforeDash), flags['pod-running-timeout']);
     if (!pod) throw new CliError('pod not found');
     const { phase } = pod.status ?? {};

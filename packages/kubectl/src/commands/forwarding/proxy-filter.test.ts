@@ -35,3 +35,7 @@ test('methods and paths are selected by regular expressions, separated by commas
   expect(filter({ ...request, path: '/apis/apps/v1' })).toBe(false);
   expect(() => createProxyFilter({ ...defaultProxyFilter, 'accept-hosts': '(' })).toThrow('--accept-hosts');
 });
+
+test('an empty list of rejected paths or methods rejects nothing', () => {
+  expect(createProxyFilter({ ...defaultProxyFilter, 'reject-paths': '', 'reject-methods': '' })(request)).toBe(true);
+});

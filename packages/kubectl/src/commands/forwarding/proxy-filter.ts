@@ -30,14 +30,17 @@ export type ProxyFilter = (request: ProxyRequest) => boolean;
 
 /** @throws {CliError} if a flag is not a valid regular expression */
 export function createProxyFilter(flags: ProxyFilterFlags): ProxyFilter {
-  const patterns = (name: keyof ProxyFilterFlags): RegExp[] =>
-    flags[name].split(',').map((text) => {
+  const patterns = (name: keyof ProxyFilterFlags): RegExp[] => {
+    // An empty pattern would match, and so reject, every request.
+    if (flags[name] === '' && name.startsWith('reject-')) return [];
+    return flags[name].split(',').map((text) => {
       try {
         return new RegExp(text);
       } catch {
         throw new CliError(`invalid regular expression for --${name}: ${text}`);
       }
     });
+  };
   const [hosts, paths, noMethods, noPaths] = (
     ['accept-hosts', 'accept-paths', 'reject-methods', 'reject-paths'] as const
   ).map(patterns) as [RegExp[], RegExp[], RegExp[], RegExp[]];

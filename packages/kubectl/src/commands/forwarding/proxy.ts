@@ -51,6 +51,8 @@ wherry proxy -u /run/user/1000/k8s.sock`,
     if (flags['disable-filter']) {
       if (!flags['unix-socket'])
         err('Request filter disabled, your proxy is vulnerable to XSRF attacks, please be cautious\n');
+    } else if (flags['reject-paths'] === '' || flags['reject-methods'] === '') {
+      err('Request filter has been relaxed, your proxy may be vulnerable to attacks, please be cautious\n');
     }
     const { servers } = (await session.settings()).config;
     if (!flags['append-server-path'] && servers.some((server) => /[^/]\/[^/]/.test(server)))

@@ -47,6 +47,9 @@ async function runGet(invocation: GetInvocation): Promise<void> {
   if (flags['show-labels'] && !human) {
     throw new CliError('--show-labels option cannot be used with ' + format + ' printer');
   }
+  if (flags['label-columns'].length > 0 && format.startsWith('custom-columns')) {
+    invocation.err(`Warning: --label-columns has no effect with the ${format} printer\n`);
+  }
   if (flags.watch || flags['watch-only']) {
     const { watchObjects } = await import('./get-watch.ts');
     return await watchObjects(invocation);

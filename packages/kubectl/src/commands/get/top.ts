@@ -1,4 +1,4 @@
-import { parseLabelSelector } from '@wherry/apimachinery';
+import { parseFieldSelector, parseLabelSelector } from '@wherry/apimachinery';
 import {
   bool,
   CliError,
@@ -19,6 +19,9 @@ const commonFlags = {
   'sort-by': string("If non-empty, sort the list using this field: 'cpu' or 'memory'."),
   'use-protocol-buffers': bool('Has no effect; accepted for compatibility.', true, { hidden: true }),
 };
+/** The versions have the same fields. The first one that the server lists with resources is used. */
+const metricsVersions = ['v1', 'v1beta1'];
+type Named = Pick<ResourceMetrics, 'metadata'>;
 type Common = Pick<Invocation, 'session' | 'args'> & { readonly flags: { readonly selector: string } };
 
 async function readMetrics(
@@ -30,7 +33,7 @@ async function readMetrics(
   const { session, args } = invocation;
   checkSelector(selector);
   const resources = await serverResources(session);
-  const known = resources.find((r) => r.group === 'metrics.k8s.io');
+  const known = resources.find((r) => r.group === 'metrics.k8s.io' && metricsVersions.includes(r.version));
   if (!known) throw new CliError('Metrics API not available');
   const [name] = args;
   if (name !== undefined && selector) throw new CliError('only one of NAME or --selector can be provided');
@@ -47,6 +50,15 @@ async function readNodes({ session, args: [name], flags }: Common): Promise<read
   return (
     (await session.request<{ items?: NodeResources[] }>({ method: 'GET', path: '/api/v1/nodes', query })).items ?? []
   );
+}
+
+/** Metrics have only the metadata of their pods. Selecting by it needs no permission to list pods. */
+function selectsByPodFields(fieldSelector: string): boolean {
+  return parseFieldSelector(fieldSelector).some(({ field }) => !field.startsWith('metadata.'));
+}
+
+function keyOf({ metadata }: Named): string {
+  return `${metadata.namespace}/${metadata.name}`;
 }
 
 function checkSelector(selector: string): void {
@@ -111,25 +123,24 @@ const pod = defineCommand({
     const allNamespaces = flags['all-namespaces'];
     const namespace = await session.namespace();
     const scope = allNamespaces ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
-    const metrics = await readMetrics(
+    const { selector, 'field-selector': fieldSelector } = flags;
+    const listPods = async (chunkSize = 0): Promise<Named[]> => {
+      const query = listQuery({ namespace, selector, fieldSelector, chunkSize });
+      return (await session.request<{ items: Named[] }>({ method: 'GET', path: `/api/v1${scope}/pods`, query })).items;
+    };
+    const needsPods = selectsByPodFields(fieldSelector);
+    let metrics = await readMetrics(
       invocation,
       (base) => `${base}${scope}/pods`,
-      flags.selector,
-      flags['field-selector'],
+      selector,
+      needsPods ? '' : fieldSelector,
     );
+    if (needsPods) {
+      const selected = new Set((await listPods()).map(keyOf));
+      metrics = metrics.filter((item) => selected.has(keyOf(item)));
+    }
     if (metrics.length === 0) {
-      const query = listQuery({
-        namespace,
-        selector: flags.selector,
-        fieldSelector: flags['field-selector'],
-        chunkSize: 1,
-      });
-      const { items } = await session.request<{ items: unknown[] }>({
-        method: 'GET',
-        path: `/api/v1${scope}/pods`,
-        query,
-      });
-      if (items.length > 0) throw new CliError('metrics not available yet');
+      if ((await listPods(1)).length > 0) throw new CliError('metrics not available yet');
       invocation.err(allNamespaces ? 'No resources found\n' : `No resources found in ${namespace} namespace.\n`);
       return;
     }

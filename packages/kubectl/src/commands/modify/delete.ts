@@ -1,4 +1,3 @@
-import { addAbortSignal } from 'node:stream';
 import {
   bool,
   CliError,
@@ -15,8 +14,9 @@ import { resourcePath, singularName } from '../../resources/api-resource.ts';
 import type { ResourceInfo } from '../../resources/read-objects.ts';
 import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import { fieldAt, type Unstructured } from '../../resources/unstructured.ts';
-import { maxWaitMs, readLines, watchObjectUntil } from '../../resources/watch.ts';
+import { maxWaitMs, watchObjectUntil } from '../../resources/watch.ts';
 import { dryRunFlag, parseCascade, parseDryRun, dryRunSuffixes, type DryRun } from '../../resources/write-options.ts';
+import { confirm } from '../confirm.ts';
 
 const deleteFlags = {
   ...selectionFlags,
@@ -78,7 +78,8 @@ async function runDelete(invocation: Invocation<typeof deleteFlags>): Promise<vo
     invocation.out('No resources found\n');
     return;
   }
-  if (flags.interactive && !(await confirm(invocation, infos))) return invocation.out('deletion is cancelled\n');
+  if (flags.interactive && !(await confirmDeletion(invocation, infos)))
+    return invocation.out('deletion is cancelled\n');
   const ignoreNotFound = flags['ignore-not-found'] || flags.all || flags.selector !== '';
   const errors: unknown[] = [];
   const deleted: { info: ResourceInfo; uid: string | undefined }[] = [];
@@ -106,11 +107,13 @@ async function runDelete(invocation: Invocation<typeof deleteFlags>): Promise<vo
   throwCollected(errors);
 }
 
-async function confirm({ io, out }: Pick<Invocation, 'io' | 'out'>, infos: readonly ResourceInfo[]): Promise<boolean> {
+async function confirmDeletion(
+  invocation: Pick<Invocation, 'io' | 'out'>,
+  infos: readonly ResourceInfo[],
+): Promise<boolean> {
   const names = infos.map(({ resource, name }) => `${singularName(resource)}/${name}\n`).join('');
-  out(`You are about to delete the following ${infos.length} resource(s):\n${names}Do you want to continue? (y/N): `);
-  for await (const line of readLines(addAbortSignal(io.signal, io.stdin))) return line.trim().toLowerCase() === 'y';
-  return false;
+  const question = `You are about to delete the following ${infos.length} resource(s):\n${names}Do you want to continue?`;
+  return await confirm(invocation, question);
 }
 
 interface DeleteOptions {

@@ -42,6 +42,8 @@ wherry ${name} pods web status-`,
       if (name === 'label') checkValues(set);
       const { list, local } = invocation.flags;
       if (at < 0 && !list) throw new CliError(`at least one ${property} update is required`);
+      if (name === 'annotate' && list && invocation.flags.output)
+        invocation.err('Warning: --output has no effect with --list\n');
       const dryRun = parseDryRun(invocation.flags['dry-run']);
       const resultPrinter = await ResultPrinter.create(invocation, dryRun);
       const errors: unknown[] = [];

@@ -80,7 +80,8 @@ async function openOutput(invocation: Dump, name: string): Promise<(text: string
   if (!writesFiles(invocation)) return invocation.out;
   if (name.split(/[/\\]/).includes('..')) throw new CliError(`invalid name ${JSON.stringify(name)}`);
   const file = resolve(invocation.io.cwd, invocation.flags['output-directory'], `.${sep}${name}`);
-  await mkdir(dirname(file), { recursive: true });
-  await writeFile(file, '');
+  // Logs and environment variables can contain secrets.
+  await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+  await writeFile(file, '', { mode: 0o600 });
   return (text) => appendFile(file, text);
 }

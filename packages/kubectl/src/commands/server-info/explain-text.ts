@@ -28,8 +28,9 @@ export class UnknownFieldError extends Error {
 /**
  * Returns the documentation of a kind or field in kubectl's layout. Throws UnknownFieldError if the field does not
  * exist.
+ * @param maxDepth the number of levels that `recursive` prints, or 0 for all
  */
-export function renderExplanation(subject: ExplainSubject, recursive: boolean): string {
+export function renderExplanation(subject: ExplainSubject, recursive: boolean, maxDepth = 0): string {
   const { document, group, kind, version } = subject;
   const header = [...(group ? [`GROUP:      ${group}`] : []), `KIND:       ${kind}`, `VERSION:    ${version}`, ''];
   const schema = subject.path.reduce((at, name) => {
@@ -48,7 +49,7 @@ export function renderExplanation(subject: ExplainSubject, recursive: boolean): 
     indent(wrapText(describe(document, schema) || '<empty>')),
   ];
   if (!fields.properties || Object.keys(fields.properties).length === 0) return `${lines.join('\n')}\n\n`;
-  const body = recursive ? fieldTree(document, fields, 1, new Set()) : fieldList(document, fields);
+  const body = recursive ? fieldTree(document, fields, 1, new Set(), maxDepth) : fieldList(document, fields);
   return `${lines.join('\n')}\nFIELDS:\n${body}\n`;
 }
 
@@ -105,12 +106,14 @@ function fieldTree(
   schema: OpenApiSchema,
   level: number,
   above: ReadonlySet<OpenApiSchema>,
+  maxDepth: number,
 ): string {
+  if (maxDepth > 0 && level > maxDepth) return '';
   const path = new Set([...above, schema]);
   return sortedFields(schema)
     .map(([name, field]) => {
       const inner = elementSchemaOf(document, field);
-      const nested = inner.properties && !path.has(inner) ? fieldTree(document, inner, level + 1, path) : '';
+      const nested = inner.properties && !path.has(inner) ? fieldTree(document, inner, level + 1, path, maxDepth) : '';
       return fieldLine(document, name, field, schema, level) + nested;
     })
     .join('');

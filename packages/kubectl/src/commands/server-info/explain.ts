@@ -1,4 +1,4 @@
-import { bool, CliError, defineCommand, UnprefixedError, string } from '@wherry/command-line';
+import { bool, CliError, defineCommand, int, UnprefixedError, string } from '@wherry/command-line';
 import { serverResources } from '../../resources/discovery.ts';
 import { type ApiResource, apiVersionOf, findApiResource } from '../../resources/api-resource.ts';
 import { findKindSchema, type OpenApiDocument } from './openapi.ts';
@@ -16,6 +16,7 @@ wherry explain pods.spec.containers
 wherry explain deployment.spec --recursive`,
   flags: {
     'api-version': string('Use given api-version (group/version) of the resource.'),
+    'max-depth': int('The number of levels that --recursive prints. Zero means all.', 0),
     output: string('Format in which to render the schema. Only plaintext.', 'plaintext', { short: 'o' }),
     recursive: bool(
       'When true, print the name of all the fields recursively. Otherwise, print the available fields with their description.',
@@ -31,6 +32,9 @@ wherry explain deployment.spec --recursive`,
       );
     }
     if (args.length > 1) throw new CliError('We accept only this format: explain RESOURCE');
+    const maxDepth = flags['max-depth'];
+    if (maxDepth < 0) throw new CliError('--max-depth must be non-negative');
+    if (maxDepth > 0 && !flags.recursive) throw new CliError('--max-depth requires --recursive');
     if (flags.output !== 'plaintext') throw new CliError(`unrecognized format: ${flags.output}`);
     const { resource, path } = readSubject(await serverResources(session), argument);
     const chosen = withVersion(await serverResources(session), resource, flags['api-version']);
@@ -45,7 +49,7 @@ wherry explain deployment.spec --recursive`,
     const root = findKindSchema(document, group, version, kind);
     if (!root) throw new CliError(`couldn't find resource for "${apiVersionOf(chosen)}, Kind=${kind}"`);
     try {
-      out(renderExplanation({ document, group, version, kind, root, path }, flags.recursive));
+      out(renderExplanation({ document, group, version, kind, root, path }, flags.recursive, maxDepth));
     } catch (error) {
       if (!(error instanceof UnknownFieldError)) throw error;
       out(error.header);

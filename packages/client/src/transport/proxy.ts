@@ -3,6 +3,7 @@ import type { Agent, AgentOptions, IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { unescape } from 'node:querystring';
+import { callbackify } from 'node:util';
 import type { TlsIdentity } from '../client-config.ts';
 import { endpointOf, handshake } from './handshake.ts';
 import { ConnectionError, toConnectionError } from './transport.ts';
@@ -36,12 +37,7 @@ export function createProxyAgent(proxy: URL, server: URL, tls: TlsIdentity, opti
     return isSecure ? handshake(server, tls, { timeoutMs: agentTimeoutMs, protocols: ['http/1.1'], tunnel }) : tunnel;
   };
   const agent = isSecure ? new HttpsAgent(options) : new HttpAgent(options);
-  agent.createConnection = (_options, callback) => {
-    // Node's types demand a socket even with an error.
-    const done = callback as (error: Error | null, socket?: Socket) => void;
-    open().then((socket) => done(null, socket), done);
-    return undefined;
-  };
+  agent.createConnection = (_options, callback) => void callbackify(open)(callback!);
   return agent;
 }
 

@@ -1,17 +1,17 @@
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createServer as createHttpServer, type IncomingMessage } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { createSecureServer } from 'node:http2';
-import { createCa, issue } from '@wherry/pki';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { tlsIdentity } from '../client-config.ts';
 import { RestClient } from '../rest/rest-client.ts';
 import { openTunnel } from './proxy.ts';
 
-const ca = await createCa('authority');
-const pair = await issue(ca, { commonName: 'test', ipAddresses: ['127.0.0.1'], usages: ['server'] });
+const pem = (name: string): string => readFileSync(new URL(`../testing/${name}`, import.meta.url), 'utf8');
+const pair = { cert: pem('localhost.crt'), key: pem('localhost.key') };
 const ping = { method: 'GET', path: '/ping' } as const;
 
 /** Returns the address of a server that lasts as long as the test. */
@@ -84,7 +84,7 @@ for (const scheme of ['http', 'https', 'socks5']) {
       const address = await listen(createServer((socket) => socket.destroy()));
       await using client = new RestClient({
         servers: [`${new URL(server).protocol}//${address}`],
-        ca: ca.cert,
+        ca: pair.cert,
         proxyUrl,
       });
       expect(await client.request(ping)).toBe('pong');
@@ -105,7 +105,7 @@ test('the server behind a proxy is verified, and so is an https proxy', async ()
   await using distrusting = new RestClient({ servers: [server], proxyUrl });
   await expect(distrusting.request(ping)).rejects.toThrow(/proxyconnect .*certificate/);
   expect(tunnels).toEqual([]);
-  await using misnaming = new RestClient({ servers: [server], ca: ca.cert, tlsServerName: 'other', proxyUrl });
+  await using misnaming = new RestClient({ servers: [server], ca: pair.cert, tlsServerName: 'other', proxyUrl });
   await expect(misnaming.request(ping)).rejects.toThrow(`${server}: Hostname/IP does not match`);
 });
 

@@ -19,8 +19,9 @@ const agentTimeoutMs = 30_000;
  */
 export async function openTunnel(proxy: URL, server: URL, tls: TlsIdentity, timeoutMs: number): Promise<Socket> {
   try {
-    if (proxy.protocol === 'socks5:') return await openSocksTunnel(proxy, server, timeoutMs);
-    return await openHttpTunnel(proxy, server, tls, timeoutMs);
+    if (proxy.protocol !== 'socks5:') return await openHttpTunnel(proxy, server, tls, timeoutMs);
+    const { openSocksTunnel } = await import('./socks-tunnel.ts');
+    return await openSocksTunnel(proxy, server, timeoutMs);
   } catch (error) {
     const { message, code } = toConnectionError(proxy.host, error, false);
     // With this code, callers would report that the port of the apiserver is closed.
@@ -69,16 +70,4 @@ async function openHttpTunnel(proxy: URL, server: URL, tls: TlsIdentity, timeout
   } finally {
     clearTimeout(timer);
   }
-}
-
-async function openSocksTunnel(proxy: URL, server: URL, timeoutMs: number): Promise<Socket> {
-  // In a bundle, the dynamic import of a CommonJS module has only the default export.
-  const { SocksClient } = (await import('socks')).default;
-  const { socket } = await SocksClient.createConnection({
-    command: 'connect',
-    proxy: { ...endpointOf(proxy), type: 5, userId: unescape(proxy.username), password: unescape(proxy.password) },
-    destination: endpointOf(server),
-    timeout: timeoutMs,
-  });
-  return socket.setNoDelay(true);
 }

@@ -30,8 +30,8 @@ const replacements: Readonly<Record<string, Replacement>> = {
       'accessSync closeSync createReadStream fchmodSync fchownSync fstatSync fsyncSync lstatSync openSync statfsSync writeSync',
   },
   'node:fs/promises': {
-    './fs.ts': 'constants mkdir mkdtemp open readdir readFile rename rm stat writeFile',
-    absent: 'access appendFile chmod chown lstat readlink realpath rmdir symlink',
+    './fs.ts': 'constants mkdir mkdtemp open readdir readFile realpath rename rm stat writeFile',
+    absent: 'access appendFile chmod chown lstat readlink rmdir symlink',
   },
   'node:http': http,
   'node:http2': { './small-modules.ts': 'constants', absent: 'Http2ServerRequest' },
@@ -82,6 +82,7 @@ const replacements: Readonly<Record<string, Replacement>> = {
   'apps/standalone/src/deploy-file.ts': { './small-modules.ts': 'deployFile' },
   'packages/basics/src/download.ts': { './small-modules.ts': 'download' },
   'packages/client/src/transport/connect.ts': { './http.ts': 'connect' },
+  'packages/client/src/transport/proxy.ts': { absent: 'createProxyAgent' },
 };
 
 export const checkoutRoot: string = fileURLToPath(new URL('../../../../', import.meta.url));

@@ -1,4 +1,4 @@
-const minor = 36;
+const minor = 37;
 
 /** The version of Kubernetes whose API Wherry serves. CONTRIBUTING.md has the steps to the next one. */
 export const kubernetesVersion = {

@@ -128,7 +128,7 @@ describe('a bundle without access to the rest of the repository', () => {
     const { stdout } = await run(join(bundle, 'bin/wherry'), ['version', '--client', '-o', 'json'], options());
     expect(JSON.parse(stdout)).toMatchObject({
       wherryVersion: expect.stringMatching(/^\d+\.\d+\.\d+$/),
-      clientVersion: { gitVersion: 'v1.36.0', gitCommit: expect.stringMatching(/^[0-9a-f]{40}$/) },
+      clientVersion: { gitVersion: 'v1.37.0', gitCommit: expect.stringMatching(/^[0-9a-f]{40}$/) },
     });
   });
 
@@ -143,7 +143,7 @@ describe('a bundle without access to the rest of the repository', () => {
     expect(await wherry('get', 'configmap', 'note', '-o', 'yaml')).toContain('word: hello');
     expect(await wherry('explain', 'configmap.data')).toContain('FIELD: data');
     expect(JSON.parse(await wherry('version', '-o', 'json'))).toMatchObject({
-      serverVersion: { gitVersion: 'v1.36.0', buildDate: expect.stringMatching(/^20\d\d-/) },
+      serverVersion: { gitVersion: 'v1.37.0', buildDate: expect.stringMatching(/^20\d\d-/) },
     });
   });
 });

@@ -132,7 +132,9 @@ test('custom resources are stored in the new version, and a new controller conti
   await migrate();
   await expectCondition('Running', 'The migration is running, 20/120 objects not yet migrated');
   await expectDefinition('MigrationRunning', ['v1', 'v2']);
-  await Promise.all([kill(), release()]);
+  const killed = kill();
+  release();
+  await killed;
 
   client.rewrites = 0;
   kill = startMigrator();

@@ -1,5 +1,5 @@
 import { jsonInteger } from '@wherry/apimachinery';
-import { maxVarintBytes, readVarint, type Cursor } from '@wherry/basics';
+import { maxVarintBytes, readVarint, type Cursor } from '@wherry/basics/varint';
 
 /**
  * Reads the fields of a protobuf message. Each call of `next` reads one field. The other properties then contain its

@@ -1,4 +1,4 @@
-import { varintSize, writeVarint } from '@wherry/basics';
+import { varintSize, writeVarint } from '@wherry/basics/varint';
 
 const firstBytes = 16 * 1024;
 /** Maximum size of the buffer that is kept for the next message. */

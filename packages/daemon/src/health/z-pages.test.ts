@@ -48,7 +48,7 @@ test('answers with an object only if its kind, group and version are requested',
     kind: 'Statusz',
     apiVersion: 'config.k8s.io/v1beta1',
     metadata: { name: 'kube-test' },
-    binaryVersion: '1.36.0',
+    binaryVersion: '1.37.0',
     paths: ['/flagz', '/healthz', '/statusz'],
   });
   expect((await get('/flagz', 'application/yaml;v=v1alpha1;g=config.k8s.io;as=Flagz'))?.body).toContain(

@@ -31,7 +31,7 @@ test('anonymous users can only read the health and the version of the server', a
   for (const path of ['/healthz', '/livez', '/readyz'])
     expect(await anonymous.request({ method: 'GET', path })).toBe('ok');
   expect(await anonymous.request({ method: 'GET', path: '/version' })).toMatchObject({
-    gitVersion: expect.stringMatching(/^v1\.36/) as string,
+    gitVersion: expect.stringMatching(/^v1\.37/) as string,
   });
   const error = await refusal(anonymous.resource(pods).list({ namespace: 'default' }));
   expect(error.status).toMatchObject({

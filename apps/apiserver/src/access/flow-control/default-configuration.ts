@@ -1,7 +1,7 @@
 import type { FlowControlSubject, FlowSchema, PolicyRulesWithSubjects, PriorityLevelConfiguration } from '@wherry/api';
 
 /**
- * The default PriorityLevelConfigurations of Kubernetes 1.36, without `exempt`. `shares` are concurrency shares,
+ * The default PriorityLevelConfigurations of Kubernetes 1.37, without `exempt`. `shares` are concurrency shares,
  * `lendable` is a percentage, and `hand` is the number of queues for each flow.
  */
 const levels: readonly [name: string, shares: number, lendable: number, queues?: number, hand?: number][] = [

@@ -31,11 +31,11 @@ const good: ClusterStatus = {
         command: [],
         health: { url: '', path: '' },
         healthy: true,
-        version: 'v1.36.0',
+        version: 'v1.37.0',
       },
     ],
   },
-  apiservers: { items: [{ server: 'https://192.0.2.1:6443', ready: true, version: 'v1.36.0', tookMs: 4 }] },
+  apiservers: { items: [{ server: 'https://192.0.2.1:6443', ready: true, version: 'v1.37.0', tookMs: 4 }] },
   store: {
     items: [
       {
@@ -57,7 +57,7 @@ const good: ClusterStatus = {
         name: 'host1',
         ready: true,
         roles: [],
-        version: 'v1.36.0',
+        version: 'v1.37.0',
         wherryVersion: '0.1.0',
         address: '192.0.2.1',
         schedulable: false,
@@ -73,11 +73,11 @@ describe('the status of a cluster', () => {
   test('is printed as tables with a line for each daemon', () => {
     expect(formatClusterStatus(good)).toBe(`DAEMONS OF THIS HOST
   NAME      STATE     PID   UP     RESTARTS   VERSION   HEALTH
-  kubelet   running   7     120m   1          v1.36.0   ok
+  kubelet   running   7     120m   1          v1.37.0   ok
 
 APISERVERS
   SERVER                   READY   VERSION   TOOK   PROBLEM
-  https://192.0.2.1:6443   yes     v1.36.0   4ms
+  https://192.0.2.1:6443   yes     v1.37.0   4ms
 
 STORE
   MEMBER   ENDPOINT                 ROLE     TERM   LAG   SIZE     PROBLEM
@@ -89,7 +89,7 @@ LEADERS
 
 NODES
   NAME    READY               ROLES    VERSION   WHERRY   ADDRESS     LEASE   PROBLEM
-  host1   yes,unschedulable   <none>   v1.36.0   0.1.0    192.0.2.1   3s
+  host1   yes,unschedulable   <none>   v1.37.0   0.1.0    192.0.2.1   3s
 `);
     const backup = {
       member: 'a',
@@ -237,7 +237,7 @@ describe('the status of a partially unavailable cluster', () => {
     ]);
     const [server] = apiserver.config.servers;
     expect(status.apiservers.items).toContainEqual(
-      expect.objectContaining({ server, ready: true, version: 'v1.36.0', clock: expect.anything() }),
+      expect.objectContaining({ server, ready: true, version: 'v1.37.0', clock: expect.anything() }),
     );
     expect(status.store.problem).toBe(
       'the store can only be queried on a control plane, which has the certificates for it',

@@ -52,7 +52,7 @@ function* validateBundleSelection(source: ClusterTrustBundleProjection, field: s
 }
 
 function* validatePodCertificate(source: PodCertificateProjection, field: string): FieldErrors {
-  const { signerName = '', keyType = '', maxExpirationSeconds: seconds } = source;
+  const { signerName, keyType, maxExpirationSeconds: seconds } = source;
   yield* validateSignerName(signerName, `${field}.signerName`);
   yield* validateUserAnnotations(source.userAnnotations, `${field}.userAnnotations`);
   if (!keyTypes.includes(keyType)) yield fieldNotSupported(`${field}.keyType`, keyType, keyTypes);

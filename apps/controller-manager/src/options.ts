@@ -81,7 +81,9 @@ export const flags = {
     'Do not detach a volume from an unhealthy node that has not unmounted it within 6 minutes; the node then needs the taint node.kubernetes.io/out-of-service',
     false,
   ),
-  rootCaFile: stringFlag('CA certificate to publish in every namespace, in the ConfigMap kube-root-ca.crt (PEM)'),
+  rootCaFile: stringFlag(
+    'CA certificate to publish in the ConfigMaps kube-root-ca.crt and in a ClusterTrustBundle (PEM)',
+  ),
   serviceAccountPrivateKeyFile: stringFlag(
     'Private key for signing service account tokens that are kept in Secrets (PEM)',
   ),
@@ -119,6 +121,7 @@ export const flags = {
   concurrentDaemonsetSyncs: integerFlag('Number of DaemonSets to sync concurrently', 2, { min: 1 }),
   concurrentReplicasetSyncs: integerFlag('Number of ReplicaSets to sync concurrently', 5, { min: 1 }),
   concurrentRcSyncs: integerFlag('Number of ReplicationControllers to sync concurrently', 5, { min: 1 }),
+  concurrentDisruptionSyncs: integerFlag('Number of PodDisruptionBudgets to sync concurrently', 1, { min: 1 }),
   concurrentJobSyncs: integerFlag('Number of Jobs to sync concurrently', 5, { min: 1 }),
   concurrentCronJobSyncs: integerFlag('Number of CronJobs to sync concurrently', 5, { min: 1 }),
   concurrentTtlAfterFinishedSyncs: integerFlag(

@@ -1,4 +1,6 @@
-import type { ObjectSchema, Schema } from '@wherry/apimachinery';
+import { CSINodeStatus } from '@wherry/api';
+import { disabledGateOf } from '@wherry/api/defaults';
+import type { Field, ObjectSchema, Schema } from '@wherry/apimachinery';
 import { discriminators, unions } from './maximal-unions.ts';
 import { fieldValues, schemaValues } from './maximal-values.ts';
 
@@ -20,7 +22,7 @@ function objectOf(schema: ObjectSchema, variant: number, above: readonly string[
   const union = unions[schema.id] ?? [];
   const one = chosen ?? union[variant % union.length];
   const result: Json = {};
-  for (const [name, field] of Object.entries(schema.fields)) {
+  for (const [name, field] of enabledFieldsOf(schema)) {
     if (union.includes(name) && name !== one) continue;
     const given = table !== undefined && Object.hasOwn(table, name) ? table[name] : fieldValues[name];
     const value = given === undefined ? valueOf(field.schema, name, variant, inside) : structuredClone(given);
@@ -33,6 +35,13 @@ function objectOf(schema: ObjectSchema, variant: number, above: readonly string[
   const [init] = (result['initContainers'] ?? []) as Json[];
   if (init !== undefined) init['name'] = 'init';
   return result;
+}
+
+/** Returns the fields that the apiserver does not drop. It drops all that is in the status of a CSINode. */
+export function enabledFieldsOf(schema: ObjectSchema): [name: string, field: Field][] {
+  return Object.entries(schema.fields).filter(
+    ([name, field]) => disabledGateOf(schema, name) === undefined && field.schema !== CSINodeStatus,
+  );
 }
 
 /** Returns the value of the discriminator for a field of its union. */
@@ -91,7 +100,7 @@ export function fieldsOf(schema: Schema, found = new Set<string>(), seen = new S
   if (schema.type === 'map') return fieldsOf(schema.values, found, seen);
   if (schema.type !== 'object' || seen.has(schema.id)) return found;
   seen.add(schema.id);
-  for (const [name, field] of Object.entries(schema.fields)) {
+  for (const [name, field] of enabledFieldsOf(schema)) {
     found.add(`${schema.id}.${name}`);
     fieldsOf(field.schema, found, seen);
   }

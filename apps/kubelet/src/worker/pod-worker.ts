@@ -48,6 +48,7 @@ export class PodWorker implements PodHandle {
   readonly uid: string;
   readonly history: PodHistory;
   readonly parts: KubeletComponents;
+  readonly #onChange: () => void;
   readonly #onEnd: (uid: string) => void;
   readonly #loop = new SyncLoop(
     () => this.#sync(),
@@ -76,10 +77,11 @@ export class PodWorker implements PodHandle {
    */
   #receivedAtMs: number | undefined;
 
-  constructor(parts: KubeletComponents, pod: Pod, onEnd: (uid: string) => void) {
+  constructor(parts: KubeletComponents, pod: Pod, onChange: () => void, onEnd: (uid: string) => void) {
     this.parts = parts;
     this.uid = pod.metadata.uid ?? '';
     this.#pod = pod;
+    this.#onChange = onChange;
     this.#onEnd = onEnd;
     const startTime = pod.status?.startTime;
     this.history = newPodHistory(startTime === undefined ? parts.now() : Date.parse(startTime));
@@ -118,6 +120,7 @@ export class PodWorker implements PodHandle {
     this.#pod = pod;
     if (this.#operation === 'sync') this.#operation = 'update';
     this.parts.statuses.observe(pod);
+    this.#onChange();
     this.wake();
   }
 
@@ -126,6 +129,7 @@ export class PodWorker implements PodHandle {
     this.#trace.observe(this.#pod, pod);
     this.#pod = pod;
     this.#removed = true;
+    this.#onChange();
     this.wake();
   }
 
@@ -209,6 +213,7 @@ export class PodWorker implements PodHandle {
       }
       this.parts.metrics.countTerminations(this.#reported ?? this.#pod.status, status);
       this.#reported = status;
+      this.#onChange();
       this.#measureStart(status);
       if (isStaticPod(this.#pod)) this.parts.staticPodChanged();
     }

@@ -20,12 +20,18 @@ import {
   validateCsrStatusUpdate,
   validateCsrUpdate,
 } from './apiserver/certificates.ts';
+import { validateClusterTrustBundle, validateClusterTrustBundleUpdate } from './apiserver/cluster-trust-bundle.ts';
 import {
   validateFlowControlStatus,
   validateFlowSchema,
   validatePriorityLevelConfiguration,
 } from './apiserver/flowcontrol.ts';
 import { validateLease } from './apiserver/lease.ts';
+import {
+  validatePodCertificateRequest,
+  validatePodCertificateRequestStatus,
+  validatePodCertificateRequestUpdate,
+} from './apiserver/pod-certificate-request.ts';
 import {
   validateClusterRole,
   validateClusterRoleBinding,
@@ -45,6 +51,7 @@ import {
   validateResourceQuotaStatus,
   validateResourceQuotaUpdate,
 } from './core/quota.ts';
+import { validateDeviceTaintRule, validateDeviceTaintRuleStatus } from './devices/device-taint-rule.ts';
 import { validateResourceClaimStatus } from './devices/resource-claim-status.ts';
 import {
   validateDeviceClass,
@@ -90,6 +97,7 @@ import {
   validateVolumeAttributesClassUpdate,
 } from './storage/storage-class.ts';
 import { validateVolumeAttachment, validateVolumeAttachmentUpdate } from './storage/volume-attachment.ts';
+import { validateMigration, validateMigrationStatus, validateMigrationUpdate } from './apiserver/storage-migration.ts';
 import { errorsAddedByUpdate, errorsNotInherited, errorsOfNewerRules } from './stored-errors.ts';
 import {
   validateHorizontalPodAutoscaler,
@@ -193,6 +201,16 @@ const validatorsByKind: Readonly<Record<string, Validator>> = {
     update: validateCsrUpdate,
     status: validateCsrStatusUpdate,
   },
+  'certificates.k8s.io/ClusterTrustBundle': {
+    name: isPathSegmentName,
+    create: validateClusterTrustBundle,
+    update: validateClusterTrustBundleUpdate,
+  },
+  'certificates.k8s.io/PodCertificateRequest': {
+    create: validatePodCertificateRequest,
+    update: validatePodCertificateRequestUpdate,
+    status: validatePodCertificateRequestStatus,
+  },
   'coordination.k8s.io/Lease': { create: validateLease },
   'discovery.k8s.io/EndpointSlice': { create: validateEndpointSlice, update: validateEndpointSliceUpdate },
   'events.k8s.io/Event': { create: validateEventsV1Event, update: validateEventsV1EventUpdate },
@@ -230,6 +248,7 @@ const validatorsByKind: Readonly<Record<string, Validator>> = {
     update: validateRoleBindingUpdate,
   },
   'resource.k8s.io/DeviceClass': { create: validateDeviceClass },
+  'resource.k8s.io/DeviceTaintRule': { create: validateDeviceTaintRule, status: validateDeviceTaintRuleStatus },
   'resource.k8s.io/ResourceClaim': {
     create: validateResourceClaim,
     update: validateResourceClaimUpdate,
@@ -256,6 +275,11 @@ const validatorsByKind: Readonly<Record<string, Validator>> = {
   'storage.k8s.io/VolumeAttributesClass': {
     create: validateVolumeAttributesClass,
     update: validateVolumeAttributesClassUpdate,
+  },
+  'storagemigration.k8s.io/StorageVersionMigration': {
+    create: validateMigration,
+    update: validateMigrationUpdate,
+    status: validateMigrationStatus,
   },
 };
 

@@ -2,14 +2,18 @@ import type { APIService, CSIDriver, DynamicResourceClaim, ResourceClaimTemplate
 import { deepEqual, fieldForbidden } from '@wherry/apimachinery';
 import { formatMetaTime } from '../object-meta.ts';
 import { withInitialStatus, type Strategy } from '../strategy.ts';
+import { admissionStrategy } from './admission.ts';
 import { certificateSigningRequestStrategy } from './certificate-signing-request.ts';
+import { clusterTrustBundleStrategy } from './cluster-trust-bundle.ts';
+import { podCertificateRequestStrategy } from './pod-certificate-request.ts';
+import { deviceTaintRuleStrategy } from './device-taint-rule.ts';
 
 const plain: Strategy = { allowsUnconditionalUpdate: true };
 const created: Strategy = { ...plain, createsOnUpdate: true };
 const counted: Strategy = { ...plain, countsGeneration: true };
 /** The subresource `status` of these kinds changes nothing else. */
 const statusAlone: Strategy = { hasStatus: true, keepsMetadataInStatusUpdates: true };
-const webhooks: Strategy = { countsGeneration: true, generationFields: ['webhooks'] };
+const webhooks: Strategy = { ...admissionStrategy, generationFields: ['webhooks'] };
 
 /** A CSIDriver has no metadata.generation until its spec changes, as in upstream. */
 const csiDriver: Strategy = {
@@ -73,6 +77,8 @@ export const clusterStrategies: readonly (readonly [string, Strategy])[] = [
   ['rbac.authorization.k8s.io/rolebindings', created],
   ['rbac.authorization.k8s.io/clusterrolebindings', created],
   ['certificates.k8s.io/certificatesigningrequests', certificateSigningRequestStrategy],
+  ['certificates.k8s.io/clustertrustbundles', clusterTrustBundleStrategy],
+  ['certificates.k8s.io/podcertificaterequests', podCertificateRequestStrategy],
   ['scheduling.k8s.io/priorityclasses', { ...counted, generationFields: [] }],
   ['storage.k8s.io/storageclasses', { ...plain, returnsDeleted: true }],
   [
@@ -83,6 +89,7 @@ export const clusterStrategies: readonly (readonly [string, Strategy])[] = [
   ['storage.k8s.io/csinodes', { returnsDeleted: true }],
   ['storage.k8s.io/volumeattributesclasses', { ...plain, returnsDeleted: true }],
   ['resource.k8s.io/deviceclasses', { ...plain, countsGeneration: true, returnsDeleted: true }],
+  ['resource.k8s.io/devicetaintrules', deviceTaintRuleStrategy],
   ['resource.k8s.io/resourceclaims', { ...deviceClaims, ...statusAlone }],
   ['resource.k8s.io/resourceclaimtemplates', deviceClaims],
   ['resource.k8s.io/resourceslices', { ...plain, countsGeneration: true, returnsDeleted: true }],
@@ -90,12 +97,13 @@ export const clusterStrategies: readonly (readonly [string, Strategy])[] = [
   ['admissionregistration.k8s.io/mutatingwebhookconfigurations', webhooks],
   [
     'admissionregistration.k8s.io/validatingadmissionpolicies',
-    { countsGeneration: true, ...statusAlone, ...withInitialStatus({}) },
+    { ...admissionStrategy, ...statusAlone, ...withInitialStatus({}) },
   ],
-  ['admissionregistration.k8s.io/validatingadmissionpolicybindings', { countsGeneration: true }],
-  ['admissionregistration.k8s.io/mutatingadmissionpolicies', { countsGeneration: true }],
-  ['admissionregistration.k8s.io/mutatingadmissionpolicybindings', { countsGeneration: true }],
+  ['admissionregistration.k8s.io/validatingadmissionpolicybindings', admissionStrategy],
+  ['admissionregistration.k8s.io/mutatingadmissionpolicies', admissionStrategy],
+  ['admissionregistration.k8s.io/mutatingadmissionpolicybindings', admissionStrategy],
   ['flowcontrol.apiserver.k8s.io/flowschemas', { countsGeneration: true, ...statusAlone }],
   ['flowcontrol.apiserver.k8s.io/prioritylevelconfigurations', { countsGeneration: true, ...statusAlone }],
   ['apiregistration.k8s.io/apiservices', apiService],
+  ['storagemigration.k8s.io/storageversionmigrations', { ...statusAlone, ...withInitialStatus({}) }],
 ];

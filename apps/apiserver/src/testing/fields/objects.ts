@@ -1,3 +1,4 @@
+import { requestSpec, signerCa } from '../pod-certificates.ts';
 import { unsupportedSources } from './storage.ts';
 import type { WarningExample } from './table.ts';
 
@@ -25,9 +26,12 @@ export const plainObjects: Readonly<Record<string, object>> = {
   'autoscaling/v2 HorizontalPodAutoscaler': autoscaler,
   'batch/v1 CronJob': { spec: { schedule: '@daily', jobTemplate: job } },
   'batch/v1 Job': job,
+  'certificates.k8s.io/v1 ClusterTrustBundle': { spec: { trustBundle: signerCa.cert } },
+  'certificates.k8s.io/v1 PodCertificateRequest': { spec: requestSpec },
   'discovery.k8s.io/v1 EndpointSlice': { addressType: 'IPv4', endpoints: [{ addresses: ['192.0.2.7'] }] },
   'networking.k8s.io/v1 NetworkPolicy': { spec: { ingress: [{ from: peers }], egress: [{ to: peers }] } },
   'networking.k8s.io/v1 ServiceCIDR': { spec: { cidrs: ['10.200.0.0/24'] } },
+  'storagemigration.k8s.io/v1 StorageVersionMigration': { spec: { resource: { resource: 'secrets' } } },
   'policy/v1 PodDisruptionBudget': { spec: { minAvailable: 1 } },
   'storage.k8s.io/v1 StorageClass': { provisioner: 'wherry.io/local-path' },
   'storage.k8s.io/v1 CSIDriver': { spec: {} },
@@ -55,6 +59,7 @@ const pool = { name: 'a', generation: 1, resourceSliceCount: 1 };
 /** Minimal valid objects of kinds for which Wherry has no controller. */
 export const onlyStoredObjects: Readonly<Record<string, object>> = {
   'resource.k8s.io/v1 DeviceClass': { spec: {} },
+  'resource.k8s.io/v1 DeviceTaintRule': { spec: { taint: { key: 'a', effect: 'None' } } },
   'resource.k8s.io/v1 ResourceClaim': { spec: devices },
   'resource.k8s.io/v1 ResourceClaimTemplate': { spec: { spec: devices } },
   'resource.k8s.io/v1 ResourceSlice': { spec: { driver, nodeName: 'a', pool } },
@@ -83,6 +88,7 @@ export const moreExamples: Readonly<Record<string, readonly WarningExample[]>> =
   'v1 Pod': [
     bandwidth(''),
     annotation('kubernetes.io/ingress-bandwidth', '1M'),
+    use('spec.securityContext.seLinuxChangePolicy', 'MountOption'),
     use('spec.resourceClaims', [{ name: 'a', resourceClaimName: 'a' }]),
     use(
       'spec.volumes[*].ephemeral.volumeClaimTemplate.spec.resources.limits',

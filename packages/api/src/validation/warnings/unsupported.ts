@@ -172,6 +172,11 @@ const podFields: readonly Unsupported<PodTemplateSpec>[] = [
     'Wherry has no dynamic resource allocation, so the pod does not start',
     ({ spec }) => hasItems(spec.resourceClaims),
   ],
+  [
+    'spec.securityContext.seLinuxChangePolicy',
+    'Wherry does not mount volumes with the SELinux context of a pod',
+    ({ spec }) => spec.securityContext?.seLinuxChangePolicy === 'MountOption',
+  ],
   ...['ingress', 'egress'].map((direction) =>
     metadataKey(
       'annotations',
@@ -204,6 +209,7 @@ export const unsupportedFields: Readonly<Record<string, readonly Unsupported<nev
   ],
   'discovery.k8s.io/EndpointSlice': sliceFields,
   'resource.k8s.io/DeviceClass': noDevices,
+  'resource.k8s.io/DeviceTaintRule': noDevices,
   'resource.k8s.io/ResourceClaim': noDevices,
   'resource.k8s.io/ResourceClaimTemplate': noDevices,
   'resource.k8s.io/ResourceSlice': noDevices,

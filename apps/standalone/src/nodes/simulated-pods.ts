@@ -25,6 +25,7 @@ import { behaviourOf, type BehaviourOf, type PodBehaviour } from './behaviour.ts
 import type { Families } from './families.ts';
 import type { PodAddresses } from './pod-addresses.ts';
 import type { Runtime } from './pod-runtime.ts';
+import { SimulatedCertificates } from './simulated-certificates.ts';
 import { SimulatedPod, type PodHost } from './simulated-pod.ts';
 
 export interface SimulatedNode {
@@ -77,7 +78,12 @@ export class SimulatedPods {
   /** Keys of the pods that wait for a ConfigMap or Secret. */
   readonly #lacking = new Set<string>();
   readonly #realism:
-    | { configMaps: Informer<ConfigMap>; secrets: Informer<Secret>; recorder: EventRecorder }
+    | {
+        configMaps: Informer<ConfigMap>;
+        secrets: Informer<Secret>;
+        recorder: EventRecorder;
+        certificates: SimulatedCertificates;
+      }
     | undefined;
 
   constructor(client: RestClient, settings: PodSettings, nodes: NodeLookup, clock: Clock, log: Logger) {
@@ -103,7 +109,14 @@ export class SimulatedPods {
     if (settings.isRealistic !== true) return;
     const onError = (error: unknown): void => log.warn({ err: error }, 'event not written');
     const recorder = new EventRecorder(client, 'kubelet', { now: () => clock.epochMs(), onError });
-    this.#realism = { configMaps: new Informer(client, configMaps), secrets: new Informer(client, secrets), recorder };
+    const node = (name: string): Node | undefined => nodes.stored(name);
+    const certificates = new SimulatedCertificates({ client, recorder, log, clock, node }, (key) => this.#wake(key));
+    this.#realism = {
+      configMaps: new Informer(client, configMaps),
+      secrets: new Informer(client, secrets),
+      recorder,
+      certificates,
+    };
     const handler = {
       onAdd: (object: KubeObject) => this.#retry(object),
       onUpdate: (object: KubeObject) => this.#retry(object),
@@ -122,7 +135,8 @@ export class SimulatedPods {
       await runWorkers(this.#queue, workers, (key) => this.#sync(key, signal), signal, onError);
     };
     try {
-      await Promise.all([...[this.informer, ...others].map((informer) => informer.run(signal)), work()]);
+      const watches = [this.informer, ...others].map((informer) => informer.run(signal));
+      await Promise.all([...watches, this.#realism?.certificates.run(signal), work()]);
     } finally {
       this.#queue.shutDown();
       await this.#realism?.recorder.flush();
@@ -140,6 +154,11 @@ export class SimulatedPods {
     for (const key of this.#states.keys()) this.#queue.add(key);
   }
 
+  /** Ends the background work for the pods of a node that has stopped. */
+  pause(nodeName: string): void {
+    this.#realism?.certificates.pause(nodeName);
+  }
+
   /** Reports the pods of a node that has started. Their stored statuses may have been changed meanwhile. */
   resume(node: SimulatedNode): void {
     for (const pod of this.informer.store.byIndex('node', node.name)) {
@@ -152,11 +171,12 @@ export class SimulatedPods {
 
   #retry({ metadata: { namespace, name } }: KubeObject): void {
     this.#settings.runtime?.updateVolumes(namespace, name);
-    for (const key of this.#lacking) {
-      if (!key.startsWith(`${namespace}/`)) continue;
-      this.#states.get(key)?.simulated.retryObjects();
-      this.#queue.add(key);
-    }
+    for (const key of this.#lacking) if (key.startsWith(`${namespace}/`)) this.#wake(key);
+  }
+
+  #wake(key: string): void {
+    this.#states.get(key)?.simulated.retryObjects();
+    this.#queue.add(key);
   }
 
   /** Advances a pod to the current time and writes its status. */
@@ -164,6 +184,8 @@ export class SimulatedPods {
     const pod = this.informer.store.get(key);
     const state = this.#stateOf(key, pod);
     if (pod === undefined || state === undefined || !state.node.running || state.isDeleted) return undefined;
+    if (state.simulated.isActive && !signal.aborted) this.#realism?.certificates.update(pod);
+    if (this.#realism?.certificates.isRestoring(state.uid)) return undefined;
     const { status, events, nextMs, isGone, settled } = state.simulated.sync(
       pod,
       this.#behaviour(pod),
@@ -223,6 +245,7 @@ export class SimulatedPods {
       objects: realism && {
         configMap: (name) => realism.configMaps.store.get(`${namespace}/${name}`),
         secret: (name) => realism.secrets.store.get(`${namespace}/${name}`),
+        certificates: () => realism.certificates.get(uid),
       },
       programs: runtime && {
         runtime,
@@ -242,9 +265,10 @@ export class SimulatedPods {
     return stored.flatMap((pod) => this.#states.get(keyOf(pod)) ?? []).filter(({ simulated }) => simulated.isActive);
   }
 
-  /** Frees the address of a pod that has ended, and offers its resources to resizes that wait. */
+  /** Frees the address and the keys of a pod that has ended, and offers its resources to resizes that wait. */
   #free(node: SimulatedNode, uid: string): void {
     node.addresses.release(uid);
+    this.#realism?.certificates.forget(uid);
     for (const { simulated } of this.#activeOn(node))
       if (simulated.history.resize.pending !== undefined) this.#queue.add(keyOf(simulated.granted));
   }

@@ -37,7 +37,7 @@ function objectOf(schema: ObjectSchema, variant: number, above: readonly string[
   return result;
 }
 
-/** Returns the fields that the apiserver does not drop. It drops all that is in the status of a CSINode. */
+/** Returns the fields that the apiserver does not drop. The status of a CSINode has only dropped fields. */
 export function enabledFieldsOf(schema: ObjectSchema): [name: string, field: Field][] {
   return Object.entries(schema.fields).filter(
     ([name, field]) => disabledGateOf(schema, name) === undefined && field.schema !== CSINodeStatus,

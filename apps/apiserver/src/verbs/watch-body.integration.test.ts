@@ -1,13 +1,14 @@
 import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
+import { ServerResponse, type IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
 import { createGunzip, gunzipSync } from 'node:zlib';
 import { configMaps } from '@wherry/api';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { eventually } from '@wherry/harness/wait';
 import { configMap } from '../testing/objects.ts';
 
 const data = { text: 'x'.repeat(600_000) };
@@ -46,6 +47,18 @@ test('each event of a compressed watch can be read as soon as it is sent', async
 test('a compressed watch ends as a complete gzip file', async () => {
   const body = await buffer(await watch(`${watchList}&timeoutSeconds=1`));
   expect(gunzipSync(body).length).toBeGreaterThan(10 * body.length);
+});
+
+test('the initial state is complete if `drain` follows a write in a microtask, as it can in a browser', async () => {
+  const sent: Buffer[] = [];
+  using write = vi.spyOn(ServerResponse.prototype, 'write');
+  write.mockImplementation(function (this: ServerResponse, chunk: Buffer) {
+    sent.push(chunk);
+    queueMicrotask(() => this.emit('drain'));
+    return false;
+  });
+  await watch(watchList, 'identity');
+  await eventually(() => expect(sent.some((chunk) => chunk.includes('initial-events-end'))).toBe(true));
 });
 
 test.each([

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { compressedPart, gzipEnd, gzipHeader, uncompressedPart } from '../encoding/gzip.ts';
 import { writeBody } from '../request/body-size.ts';
-import { isResponseClosed } from '../request/connection.ts';
+import { isResponseClosed, waitForDrain } from '../request/connection.ts';
 import type { Response } from '../request/context.ts';
 
 /**
@@ -23,11 +23,12 @@ export class WatchBody {
     if (isGzip) this.#send(gzipHeader);
   }
 
-  /** Writes a part of the initial state. Returns false if the caller should wait for `drain`. */
-  async writeInitial(events: Buffer): Promise<boolean> {
-    if (!this.#isGzip) return this.#send(events);
-    this.#addToTrailer(events);
-    return this.#send(await compressedPart(events));
+  /** Writes a part of the initial state. Unless the part is the last one, waits until the client can take more. */
+  async writeInitial(events: Buffer, { isLast = false } = {}): Promise<void> {
+    if (this.#isGzip) this.#addToTrailer(events);
+    const bytes = this.#isGzip ? await compressedPart(events) : events;
+    // An `await` between the write and the wait could miss `drain`.
+    if (!this.#send(bytes) && !isLast) await waitForDrain(this.response);
   }
 
   /** Returns false if the caller should wait for `drain`. */

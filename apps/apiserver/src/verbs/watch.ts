@@ -283,14 +283,13 @@ async function writeAll(body: WatchBody, entries: readonly Entry[], view: Object
     const late = ++count % stepEntries === 0 && isTimeSliceOver();
     if (size < chunkBytes && !late) continue;
     if (isResponseClosed(response)) return;
-    const more = await body.writeInitial(Buffer.concat(pending, size));
+    await body.writeInitial(Buffer.concat(pending, size));
     pending = [];
     size = 0;
-    if (!more) await waitForDrain(response);
     // The client may accept all data at once, so waiting for it is not enough to let the event loop run.
     if (isTimeSliceOver()) await nextTimeSlice();
   }
-  if (size > 0) await body.writeInitial(Buffer.concat(pending, size));
+  if (size > 0) await body.writeInitial(Buffer.concat(pending, size), { isLast: true });
 }
 
 function both({ key, matches }: Selection): (entry: Entry) => boolean {

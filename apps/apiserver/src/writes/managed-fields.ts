@@ -206,6 +206,7 @@ const ofStatus: Readonly<Record<string, FieldSet>> = {
   'apiregistration.k8s.io/apiservices': specAndMetadata,
   'flowcontrol.apiserver.k8s.io/flowschemas': specAndMetadata,
   'flowcontrol.apiserver.k8s.io/prioritylevelconfigurations': specAndMetadata,
+  'resource.k8s.io/devicetaintrules': specAndMetadata,
   'storagemigration.k8s.io/storageversionmigrations': specAndMetadata,
 };
 

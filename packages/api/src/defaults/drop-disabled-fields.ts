@@ -4,7 +4,7 @@ import { disabledGateOf } from '../types/disabled-fields.ts';
 /**
  * Removes the fields of disabled features from a decoded object. As in upstream, a feature keeps its fields if the
  * stored object `old` already uses it.
- * @returns a warning for each path from which values were removed. Its length is fixed.
+ * @returns a warning for each dropped path. Paths have no indexes, so the schema limits their number.
  */
 export function dropDisabledFields(schema: ObjectSchema, object: object, old?: object): string[] {
   const isCustomResource = schema.unknown !== undefined;

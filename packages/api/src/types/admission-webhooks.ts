@@ -137,7 +137,3 @@ export const ValidatingWebhookConfiguration = object(
   { doc: 'Webhooks that can reject requests.' },
 );
 export type ValidatingWebhookConfiguration = Static<typeof ValidatingWebhookConfiguration>;
-
-/** The end of the names of webhook configurations, policies and bindings that the apiserver reads from files. */
-export const staticAdmissionSuffix = '.static.k8s.io';
-export const staticAdmissionSuffixMessage: string = `names ending with "${staticAdmissionSuffix}" are reserved for static manifest-based configurations and cannot be managed via the API`;

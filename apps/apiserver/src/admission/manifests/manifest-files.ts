@@ -2,13 +2,13 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   apiVersionOf,
-  staticAdmissionSuffix,
   type Resource,
   type ValidatingAdmissionPolicy,
   type ValidatingAdmissionPolicyBinding,
   type ValidatingWebhook,
 } from '@wherry/api';
 import { applyDefaults } from '@wherry/api/defaults';
+import { staticAdmissionSuffix } from '@wherry/api/static-admission';
 import { formatFieldErrors, isMap, type JsonMap, type KubeObject } from '@wherry/apimachinery';
 import { readTextFile } from '@wherry/basics';
 import { yamlOptions } from '@wherry/client/yaml-options';

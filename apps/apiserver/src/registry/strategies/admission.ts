@@ -1,11 +1,11 @@
-import { staticAdmissionSuffix, staticAdmissionSuffixMessage } from '@wherry/api';
+import { staticAdmissionSuffix, staticAdmissionSuffixMessage } from '@wherry/api/static-admission';
 import { fieldInvalid } from '@wherry/apimachinery';
 import type { Strategy } from '../strategy.ts';
 
 /** The strategy of webhook configurations, admission policies and their bindings. */
 export const admissionStrategy: Strategy = {
   countsGeneration: true,
-  // This rule is no part of the validation, which also applies to the objects from files.
+  // The shared validation cannot have this rule, because manifests in files must have the suffix.
   async checkNew({ metadata: { name } }) {
     return name.endsWith(staticAdmissionSuffix)
       ? [fieldInvalid('metadata.name', name, staticAdmissionSuffixMessage)]

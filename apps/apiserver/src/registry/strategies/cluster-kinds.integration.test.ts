@@ -44,6 +44,14 @@ test('the taint of a DeviceTaintRule has the time at which it got its effect', a
   expect(evicting.metadata.generation).toBe(4);
 });
 
+test('a status update of a DeviceTaintRule does not become the manager of labels, which it cannot change', async () => {
+  const rules = cluster.client.resource(deviceTaintRules);
+  const spec = { taint: { key: 'a', effect: 'None' } };
+  const { metadata } = await rules.create({ metadata: { name: 'labelled', labels: { a: '1' } }, spec });
+  const updated = await rules.updateStatus({ metadata: { ...metadata, labels: { a: '2' } }, spec });
+  expect(updated.metadata).toEqual(metadata);
+});
+
 test('ResourceSlices can be selected by their pool', async () => {
   const slices = cluster.client.resource(resourceSlices);
   for (const name of ['a', 'b']) {

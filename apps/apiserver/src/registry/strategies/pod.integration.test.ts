@@ -43,6 +43,19 @@ test('an update or a resize that omits the resources of a pod keeps them, and a 
   expect(resized.spec.resources?.requests).toEqual({ cpu: '1', memory: '1Gi' });
 });
 
+test('a pod can be replaced by its manifest, which lacks the default resources', async () => {
+  const manifest = (cpu: string) =>
+    pod('replaced', {
+      resources: { limits: { cpu } },
+      automountServiceAccountToken: false,
+      serviceAccountName: 'default',
+      tolerations: [{ operator: 'Exists' }],
+    });
+  const { spec } = await client().create(manifest('1'));
+  expect(await client().update(manifest('1'))).toMatchObject({ metadata: { generation: 1 }, spec });
+  expect((await refusal(client().update(manifest('2')))).message).toContain('pod updates may not change fields');
+});
+
 test('a status that omits the claims for devices keeps them', async () => {
   await client().create(pod('devices', { resourceClaims: [{ name: 'gpu', resourceClaimTemplateName: 'gpu' }] }));
   const status = { resourceClaimStatuses: [{ name: 'gpu', resourceClaimName: 'a' }] };

@@ -79,9 +79,14 @@ export const podStrategy: Strategy = {
     }
   },
   prepareForUpdate(object, old) {
-    // Clients that do not know this field must not remove it.
-    const { resources } = (old as Pod).spec;
-    if (resources !== undefined) (object as Pod).spec.resources ??= resources;
+    const { spec } = object as Pod;
+    const { spec: stored } = old as Pod;
+    if (stored.resources === undefined) return;
+    // Older clients omit spec.resources, and a manifest lacks its defaults. Neither is a change.
+    const isUnchanged =
+      spec.resources === undefined ||
+      deepEqual(withDefaultPodLevelResources(spec).resources, withDefaultPodLevelResources(stored).resources);
+    if (isUnchanged) spec.resources = stored.resources;
   },
   prepareForStatusUpdate(object, old) {
     const pod = object as Pod;

@@ -1,4 +1,5 @@
 import type { KubeObject } from '@wherry/apimachinery';
+import { staticAdmissionSuffix, staticAdmissionSuffixMessage } from '../../logic/static-admission.ts';
 import {
   localSubjectAccessReviews,
   selfSubjectAccessReviews,
@@ -7,11 +8,7 @@ import {
   subjectAccessReviews,
   tokenReviews,
 } from '../../resources/access.ts';
-import {
-  staticAdmissionSuffix,
-  staticAdmissionSuffixMessage,
-  type ValidatingWebhookConfiguration,
-} from '../../types/admission-webhooks.ts';
+import type { ValidatingWebhookConfiguration } from '../../types/admission-webhooks.ts';
 
 /** These resources skip admission, so that a failing webhook cannot stop authentication and authorization. */
 const reviews = [

@@ -40,7 +40,7 @@ function show({ plural, key, object }: RbacObjectWrite): string {
 }
 
 // Compared by hand with upstream's bootstrappolicy/testdata. Rows of kinds that 1.37 does not serve by default
-// (podgroups, storageversions, devicetaintrules) are left out.
+// (podgroups, storageversions) are left out.
 test('the default roles and bindings equal upstream’s', async () => {
   await expect(`${all.map(show).join('\n\n')}\n`).toMatchFileSnapshot('testdata/default-policy.txt');
 });

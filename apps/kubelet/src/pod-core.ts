@@ -6,7 +6,7 @@ export { admitPod } from './pod/admission/admit.ts';
 export type { PodAction } from './pod/plan/action.ts';
 export { pullErrorShownMs } from './pod/plan/plan-builder.ts';
 export { planPod } from './pod/plan/plan.ts';
-export { grantResize } from './pod/plan/resize.ts';
+export { compareWaitingResizes, grantResize, hasFreedResources } from './pod/plan/resize.ts';
 export { determineContainerUser } from './pod/settings/container-user.ts';
 export { createResourceSettings } from './pod/settings/resource-settings.ts';
 export { findPendingAllocation, withAllocation, withReportedResources } from './pod/state/allocation.ts';

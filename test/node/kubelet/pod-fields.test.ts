@@ -240,15 +240,21 @@ test('a resize waits for free resources, and restarts containers if their policy
   await node.create('small', { containers: [{ name: 'app', image, command, resizePolicy, resources: sized(10) }] });
   await node.pod('large', (pod) => pod.status?.phase === 'Running');
   await node.pod('small', (pod) => pod.status?.phase === 'Running');
-  const containers = [{ name: 'app', resources: sized(cpus * 700) }];
   const options = { type: 'strategic', namespace, subresource: 'resize' } as const;
-  await client.resource(pods).patch('small', { spec: { containers } }, options);
-  const { status } = await node.pod('small', (pod) =>
-    Boolean(pod.status?.conditions?.some(({ type, reason }) => type === 'PodResizePending' && reason === 'Deferred')),
-  );
+  const resize = (name: string, cpu: number) =>
+    client.resource(pods).patch(name, { spec: { containers: [{ name: 'app', resources: sized(cpu) }] } }, options);
+  const isDeferred = ({ status }: Pod): boolean =>
+    Boolean(status?.conditions?.some(({ type, reason }) => type === 'PodResizePending' && reason === 'Deferred'));
+  await resize('small', cpus * 550);
+  const { status } = await node.pod('small', isDeferred);
   expect(status?.containerStatuses?.[0]).toMatchObject({ restartCount: 0, allocatedResources: { cpu: '10m' } });
+  await resize('large', cpus * 310);
+  await node.pod('small', (pod) => pod.status?.containerStatuses?.[0]?.restartCount === 1);
+
+  await resize('small', cpus * 700);
+  await node.pod('small', isDeferred);
   await client.resource(pods).delete('large', { namespace, gracePeriodSeconds: 1 });
-  const resized = await node.pod('small', (pod) => pod.status?.containerStatuses?.[0]?.restartCount === 1);
+  const resized = await node.pod('small', (pod) => pod.status?.containerStatuses?.[0]?.restartCount === 2);
   expect(resized.status?.containerStatuses?.[0]?.allocatedResources).toEqual(sized(cpus * 700).requests);
 });
 

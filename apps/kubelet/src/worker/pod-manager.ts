@@ -3,7 +3,7 @@ import { recordPodEvent } from '../events.ts';
 import type { DeviceUse } from '../plugins/devices/device-manager.ts';
 import type { AdmissionRejection } from '../pod/admission/admission-rejection.ts';
 import { admitPod, checkPodSize } from '../pod/admission/admit.ts';
-import { grantResize } from '../pod/plan/resize.ts';
+import { compareWaitingResizes, grantResize, hasFreedResources } from '../pod/plan/resize.ts';
 import { nodeShutdownReasons } from '../pod/state/pod-history.ts';
 import { isEnding, isStaticPod, runningContainers } from '../pod/state/pod-properties.ts';
 import type { KubeletComponents } from './kubelet-components.ts';
@@ -48,9 +48,10 @@ export class PodManager {
     const uid = pod.metadata.uid ?? '';
     const known = this.#workers.get(uid);
     if (known !== undefined) {
+      const before = known.granted;
       if (known.pod.metadata.generation !== pod.metadata.generation) this.#resize(known, pod);
       known.update(pod);
-      if (isPodTerminal(pod)) this.#retryResizes();
+      if (isPodTerminal(pod) || hasFreedResources(before, known.granted)) this.#retryResizes();
       return;
     }
     const worker = this.#begin(pod);
@@ -213,13 +214,10 @@ export class PodManager {
     if (event !== undefined) recordPodEvent(this.#parts, pod, event.type, event.reason, event.message);
   }
 
-  /**
-   * Checks pending resizes again, after another pod has released its resources. Pods with the highest priority come
-   * first.
-   */
+  /** Checks pending resizes again, after another pod has ended or shrunk. */
   #retryResizes(): void {
     const waiting = [...this.#workers.values()].filter(({ history }) => history.resize.pending?.reason === 'Deferred');
-    waiting.sort((a, b) => (b.pod.spec.priority ?? 0) - (a.pod.spec.priority ?? 0));
+    waiting.sort((a, b) => compareWaitingResizes(a.pod, b.pod));
     for (const worker of waiting) {
       this.#resize(worker, worker.pod);
       worker.wake();

@@ -103,20 +103,23 @@ test('finished pods free their addresses', async () => {
   );
 });
 
-test('a resize waits until another pod frees its resources', async () => {
+test('a resize waits until another pod shrinks or ends', async () => {
   const requests = (cpu: string) => ({ resources: { requests: { cpu } } });
   await Promise.all([createPod('large', requests('20')), createPod('grows', requests('1'))]);
   await cluster.clock.advance('1s');
   const api = cluster.client.resource(pods);
-  await api.patch(
-    'grows',
-    { spec: { containers: [{ name: 'app', ...requests('20') }] } },
-    { type: 'strategic', namespace, subresource: 'resize' },
-  );
+  const options = { type: 'strategic', namespace, subresource: 'resize' } as const;
+  const resize = (name: string, cpu: string) =>
+    api.patch(name, { spec: { containers: [{ name: 'app', ...requests(cpu) }] } }, options);
   const reasonOf = (pod: Pod | undefined) =>
     pod?.status?.conditions?.find(({ type }) => type === 'PodResizePending')?.reason;
-  await cluster.waitFor(pods, { name: 'grows', namespace }, (pod) => reasonOf(pod) === 'Deferred');
-  await api.delete('large', { namespace });
-  const resized = await cluster.waitFor(pods, { name: 'grows', namespace }, (pod) => reasonOf(pod) === undefined);
-  expect(resized.status?.containerStatuses?.[0]?.resources?.requests).toEqual({ cpu: '20' });
+  const growsAfter = async (cpu: string, free: () => Promise<unknown>): Promise<void> => {
+    await resize('grows', cpu);
+    await cluster.waitFor(pods, { name: 'grows', namespace }, (pod) => reasonOf(pod) === 'Deferred');
+    await free();
+    const resized = await cluster.waitFor(pods, { name: 'grows', namespace }, (pod) => reasonOf(pod) === undefined);
+    expect(resized.status?.containerStatuses?.[0]?.resources?.requests).toEqual({ cpu });
+  };
+  await growsAfter('15', () => resize('large', '13'));
+  await growsAfter('20', () => api.delete('large', { namespace }));
 });

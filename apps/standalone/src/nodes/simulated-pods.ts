@@ -15,6 +15,8 @@ import { dropManagedFields } from '@wherry/apimachinery/metadata-fields';
 import { EventRecorder, Informer, keyOf, runWorkers, WorkQueue, type Clock, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import {
+  compareWaitingResizes,
+  hasFreedResources,
   recordContainerEvent,
   recordPodEvent,
   statusPatch,
@@ -164,11 +166,13 @@ export class SimulatedPods {
     const pod = this.informer.store.get(key);
     const state = this.#stateOf(key, pod);
     if (pod === undefined || state === undefined || !state.node.running || state.isDeleted) return undefined;
+    const before = state.simulated.granted;
     const { status, events, nextMs, isGone, settled } = state.simulated.sync(
       pod,
       this.#behaviour(pod),
       this.#clock.epochMs(),
     );
+    if (hasFreedResources(before, state.simulated.granted)) this.#retryResizes(state.node);
     if (state.simulated.lacksObject) this.#lacking.add(key);
     else this.#lacking.delete(key);
     for (const event of events) this.#record(pod, event);
@@ -245,8 +249,14 @@ export class SimulatedPods {
   /** Frees the address of a pod that has ended, and offers its resources to resizes that wait. */
   #free(node: SimulatedNode, uid: string): void {
     node.addresses.release(uid);
-    for (const { simulated } of this.#activeOn(node))
-      if (simulated.history.resize.pending !== undefined) this.#queue.add(keyOf(simulated.granted));
+    this.#retryResizes(node);
+  }
+
+  #retryResizes(node: SimulatedNode): void {
+    const waiting = this.#activeOn(node)
+      .filter(({ simulated }) => simulated.history.resize.pending !== undefined)
+      .map(({ simulated }) => simulated.granted);
+    for (const pod of waiting.toSorted(compareWaitingResizes)) this.#queue.add(keyOf(pod));
   }
 
   #behaviour(pod: Pod): PodBehaviour {

@@ -82,6 +82,17 @@ describe('pod requests', () => {
     expect(held('100m', [])).toBe(100);
   });
 
+  test('a pod holds its old spec.resources until it has shrunk, and its containers decide about other resources', () => {
+    const spec = { resources: { requests: { cpu: '1' } }, containers: [container({ memory: '2k' })] };
+    const status = {
+      observedGeneration: 1,
+      resources: { requests: { cpu: '2' } },
+      allocatedResources: { cpu: '2', memory: '1k' },
+    };
+    const held = withResourcesDuringResize(pod({ metadata: { generation: 2 }, spec, status }));
+    expect(podRequests(held)).toMatchObject({ cpuMilli: 2000, memoryBytes: 2000 });
+  });
+
   test('an init container holds its old resources until it has shrunk', () => {
     const status = {
       observedGeneration: 1,

@@ -1,5 +1,13 @@
-import { compareQuantities, quantityMilliValue, quantityValue } from '@wherry/apimachinery';
+import {
+  compareQuantities,
+  quantityFromMilliValue,
+  quantityFromValue,
+  quantityMilliValue,
+  quantityValue,
+  type Quantity,
+} from '@wherry/apimachinery';
 import type { Container } from '../types/core/container.ts';
+import type { PodStatus } from '../types/core/pod-status.ts';
 import type { Pod } from '../types/core/pod.ts';
 
 /** The resources of a pod. `other` holds all further resources by name: huge pages in bytes, and extended resources. */
@@ -33,6 +41,21 @@ export function resourceAmounts({
   return { cpu: cpuMilli / 1000, memory: memoryBytes, 'ephemeral-storage': ephemeralStorageBytes, ...other };
 }
 
+/** Returns the resources as quantities, by their names in the API. */
+export function resourceQuantities({
+  cpuMilli,
+  memoryBytes,
+  ephemeralStorageBytes,
+  other,
+}: PodResources): Record<string, Quantity> {
+  const found: Record<string, Quantity> = {};
+  if (cpuMilli > 0) found['cpu'] = quantityFromMilliValue(cpuMilli);
+  if (memoryBytes > 0) found['memory'] = quantityFromValue(memoryBytes, 'BinarySI');
+  if (ephemeralStorageBytes > 0) found['ephemeral-storage'] = quantityFromValue(ephemeralStorageBytes, 'BinarySI');
+  for (const [name, amount] of Object.entries(other)) found[name] = quantityFromValue(amount);
+  return found;
+}
+
 /**
  * Whether a resize of the pod is not finished: the kubelet has not seen the newest spec yet, or the resize is pending
  * or in progress.
@@ -52,15 +75,31 @@ export function withResourcesDuringResize(pod: Pod): Pod {
   const { containerStatuses = [], initContainerStatuses = [], conditions = [] } = pod.status ?? {};
   const statuses = new Map([...initContainerStatuses, ...containerStatuses].map((status) => [status.name, status]));
   const isInfeasible = conditions.some(({ type, reason }) => type === 'PodResizePending' && reason === 'Infeasible');
-  const held = (container: Container): Container => {
-    const { resources: actual, allocatedResources } = statuses.get(container.name) ?? {};
-    if (actual === undefined) return container;
-    const wanted = isInfeasible ? undefined : container.resources;
+  const withHeld = <T extends Pick<Container, 'resources'>>(spec: T, status: ReportedResources | undefined): T => {
+    const { resources: actual, allocatedResources } = status ?? {};
+    if (actual === undefined) return spec;
+    const wanted = isInfeasible ? undefined : spec.resources;
     const requests = larger(wanted?.requests, actual.requests, allocatedResources);
-    return { ...container, resources: { requests, limits: larger(wanted?.limits, actual.limits) } };
+    return { ...spec, resources: { requests, limits: larger(wanted?.limits, actual.limits) } };
   };
+  const held = (container: Container): Container => withHeld(container, statuses.get(container.name));
   const { containers, initContainers } = pod.spec;
-  return { ...pod, spec: { ...pod.spec, containers: containers.map(held), initContainers: initContainers?.map(held) } };
+  const spec = { ...pod.spec, containers: containers.map(held), initContainers: initContainers?.map(held) };
+  return { ...pod, spec: withHeld(spec, reportedPodLevelResources(pod)) };
+}
+
+type ReportedResources = Pick<PodStatus, 'resources' | 'allocatedResources'>;
+
+/** Returns the reported values of the resources in spec.resources. The status can also have sums of the containers. */
+function reportedPodLevelResources({ spec: { resources: own }, status }: Pod): ReportedResources | undefined {
+  if (own === undefined || status?.resources === undefined) return undefined;
+  const only = (kind: 'requests' | 'limits', list: Record<string, string> = {}): Record<string, string> =>
+    Object.fromEntries(Object.entries(list).filter(([name]) => own[kind]?.[name] !== undefined));
+  const { requests, limits } = status.resources;
+  return {
+    resources: { requests: only('requests', requests), limits: only('limits', limits) },
+    allocatedResources: only('requests', status.allocatedResources),
+  };
 }
 
 function larger(...lists: (Record<string, string> | undefined)[]): Record<string, string> {

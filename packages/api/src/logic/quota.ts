@@ -2,7 +2,6 @@ import {
   addQuantities,
   compareQuantities,
   parseQuantity,
-  quantityFromMilliValue,
   quantityFromValue,
   type KubeObject,
   type Quantity,
@@ -14,7 +13,7 @@ import type { Pod } from '../types/core/pod.ts';
 import type { ResourceQuotaSpec, ScopedResourceSelectorRequirement } from '../types/core/quota.ts';
 import type { Service } from '../types/core/service.ts';
 import { isPodTerminal } from './conditions.ts';
-import { podLimits, podQosClass, podRequests, withResourcesDuringResize, type PodResources } from './pod-requests.ts';
+import { podLimits, podQosClass, podRequests, resourceQuantities, withResourcesDuringResize } from './pod-requests.ts';
 import { storageClassOf } from './volume-binding.ts';
 
 /**
@@ -102,26 +101,17 @@ function podUsage(pod: Pod, now: number): Record<string, Quantity> {
   if (isPodTerminal(pod) || isPastGracePeriod(pod, now)) return {};
   const usage: Record<string, Quantity> = { pods: quantityFromValue(1) };
   const held = withResourcesDuringResize(pod);
-  const requests = toQuantities(podRequests(held));
+  const requests = resourceQuantities(podRequests(held));
   for (const [name, amount] of Object.entries(requests)) {
     usage[`requests.${name}`] = amount;
     if (['cpu', 'memory', 'ephemeral-storage'].includes(name) || name.startsWith('hugepages-')) usage[name] = amount;
   }
-  const limits = toQuantities(podLimits(held));
+  const limits = resourceQuantities(podLimits(held));
   for (const name of ['cpu', 'memory', 'ephemeral-storage']) {
     const amount = limits[name];
     if (amount !== undefined) usage[`limits.${name}`] = amount;
   }
   return usage;
-}
-
-function toQuantities({ cpuMilli, memoryBytes, ephemeralStorageBytes, other }: PodResources): Record<string, Quantity> {
-  const found: Record<string, Quantity> = {};
-  if (cpuMilli > 0) found['cpu'] = quantityFromMilliValue(cpuMilli);
-  if (memoryBytes > 0) found['memory'] = quantityFromValue(memoryBytes, 'BinarySI');
-  if (ephemeralStorageBytes > 0) found['ephemeral-storage'] = quantityFromValue(ephemeralStorageBytes, 'BinarySI');
-  for (const [name, amount] of Object.entries(other)) found[name] = quantityFromValue(amount);
-  return found;
 }
 
 /**

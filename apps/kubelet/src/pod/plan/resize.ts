@@ -1,4 +1,11 @@
-import { podRequests, type Container, type Pod } from '@wherry/api';
+import {
+  isPodBeingResized,
+  podQosClass,
+  podRequests,
+  withResourcesDuringResize,
+  type Container,
+  type Pod,
+} from '@wherry/api';
 import { quantityMilliValue, quantityValue } from '@wherry/apimachinery';
 import { findResourceShortage, shortageMessage } from '../admission/resource-fit.ts';
 import { createResourceSettings } from '../settings/resource-settings.ts';
@@ -77,8 +84,30 @@ export function checkResize(
     const message = `Node didn't have enough capacity: ${name}, requested: ${requested}, capacity: ${capacity}`;
     return { reason: 'Infeasible', message };
   }
-  const shortage = findResourceShortage(pod, others, allocatable);
+  const shortage = findResourceShortage(pod, others.map(withResourcesDuringResize), allocatable);
   return shortage && { reason: 'Deferred', message: shortageMessage(shortage) };
+}
+
+/**
+ * Reports whether a resize has freed CPU or memory between two versions of a granted pod. A pod that shrinks holds its
+ * old resources until its status has the new ones.
+ */
+export function hasFreedResources(before: Pod, after: Pod): boolean {
+  if (!isPodBeingResized(before)) return false;
+  const old = podRequests(withResourcesDuringResize(before));
+  const held = podRequests(withResourcesDuringResize(after));
+  return held.cpuMilli < old.cpuMilli || held.memoryBytes < old.memoryBytes;
+}
+
+/** Orders waiting resizes as upstream does: by priority, then Guaranteed pods, then the longest wait. */
+export function compareWaitingResizes(a: Pod, b: Pod): number {
+  const priority = (pod: Pod): number => pod.spec.priority ?? 0;
+  const qosRank = (pod: Pod): number => (podQosClass(pod) === 'Guaranteed' ? 0 : 1);
+  const sinceMs = ({ status }: Pod): number => {
+    const time = status?.conditions?.find(({ type }) => type === 'PodResizePending')?.lastTransitionTime;
+    return time ? Date.parse(time) : Number.MAX_SAFE_INTEGER;
+  };
+  return priority(b) - priority(a) || qosRank(a) - qosRank(b) || sinceMs(a) - sinceMs(b);
 }
 
 /**

@@ -39,3 +39,12 @@ test("a condition of somebody else's is left alone", () => {
   const stored = { conditions: [{ type: 'example.com/gate', status: 'True' }] };
   expect(statusPatch(stored, { conditions: [] })).toBeUndefined();
 });
+
+test('allocatedResources is not written again and again to an apiserver that drops it', () => {
+  const wanted = { phase: 'Running', allocatedResources: { cpu: '1' } };
+  expect(statusPatch({ phase: 'Pending' }, wanted)).toEqual(wanted);
+  expect(statusPatch({ phase: 'Running' }, wanted)).toBeUndefined();
+  expect(statusPatch({ ...wanted, allocatedResources: { cpu: '2' } }, wanted)).toEqual({
+    allocatedResources: { cpu: '1' },
+  });
+});

@@ -38,7 +38,9 @@ export function statusPatch(stored: PodStatus | undefined, wanted: PodStatus): R
   }
   const conditions = changedConditions(from.conditions as PodCondition[] | undefined, to.conditions as PodCondition[]);
   if (conditions.length > 0) patch.conditions = conditions;
-  return Object.keys(patch).length === 0 ? undefined : patch;
+  // Upstream's apiserver 1.34 drops allocatedResources, so its absence alone must not cause a write at each sync.
+  const isNeeded = Object.keys(patch).some((field) => field !== 'allocatedResources' || field in from);
+  return isNeeded ? patch : undefined;
 }
 
 function changedConditions(

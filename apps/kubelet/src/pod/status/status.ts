@@ -1,6 +1,8 @@
 import {
   isPodTerminal,
   podQosClass,
+  podRequests,
+  resourceQuantities,
   type Container,
   type ContainerState,
   type ContainerStatus,
@@ -8,6 +10,7 @@ import {
   type PodCondition,
   type PodStatus,
 } from '@wherry/api';
+import { formatQuantity } from '@wherry/apimachinery';
 import { formatTime } from '@wherry/client';
 import type { ContainerKind } from '../plan/action.ts';
 import { podConditions } from './conditions.ts';
@@ -24,7 +27,7 @@ import {
 } from '../state/pod-properties.ts';
 import { attachLimitReason } from '../state/pod-history.ts';
 import { podPhase } from './phase.ts';
-import { resizeConditions } from '../plan/resize.ts';
+import { isResizing, resizeConditions } from '../plan/resize.ts';
 import { restartAllConditions } from '../state/restart-all.ts';
 
 /** Size of the termination messages of all containers together, as in upstream. */
@@ -83,7 +86,18 @@ export function computePodStatus(inRuntime: PodStatusInput, host: HostAddresses)
     containerStatuses: statuses,
     ephemeralContainerStatuses: ephemeral.length > 0 ? ephemeral : undefined,
     qosClass: pod.status?.qosClass ?? podQosClass(pod),
-    ...(pod.spec.resources && { allocatedResources: pod.spec.resources.requests, resources: pod.spec.resources }),
+    ...resourceFields(input),
+  };
+}
+
+/** Returns the granted requests of the pod as a whole, and the values of spec.resources that are in force. */
+function resourceFields({ pod, observed, history }: PodStatusInput): PodStatus {
+  const granted = pod.spec.resources;
+  const sums = Object.entries(resourceQuantities(podRequests(pod)));
+  const requests = Object.fromEntries(sums.map(([name, amount]) => [name, formatQuantity(amount)]));
+  return {
+    ...(sums.length > 0 && { allocatedResources: { ...requests, ...granted?.requests } }),
+    ...(granted && { resources: isResizing(pod, observed, history) ? pod.status?.resources : granted }),
   };
 }
 

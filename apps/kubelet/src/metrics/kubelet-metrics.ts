@@ -1,4 +1,4 @@
-import { Counter, Gauge, Histogram, type Registry } from '@wherry/daemon/metrics';
+import { Counter, Gauge, Histogram, type Registry, storageBuckets } from '@wherry/daemon/metrics';
 import { registerTerminations, type CountTerminations } from './termination-metrics.ts';
 
 /** The reason for syncing a pod, as in upstream's label `operation_type`. */
@@ -12,7 +12,6 @@ const podStartBuckets = [
  * and each further one is 2.5 times as large.
  */
 const runtimeBuckets = Array.from({ length: 14 }, (_, i) => 0.005 * 2.5 ** i);
-const storageBuckets = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 15, 25, 50, 120, 300, 600];
 
 /** Metrics of the kubelet's own work, with the same names as in upstream. */
 export class KubeletMetrics {
@@ -26,6 +25,7 @@ export class KubeletMetrics {
   readonly #operationErrors: Counter<'operation_type'>;
   readonly #operationDuration: Histogram<'operation_type'>;
   readonly #storage: Histogram<'volume_plugin' | 'operation_name' | 'status' | 'migrated'>;
+  readonly #volumeTotal: Histogram<'plugin_name' | 'operation_name'>;
   readonly #csiCalls: Histogram<'driver_name' | 'method_name' | 'grpc_status_code' | 'migrated'>;
   readonly #evictions: Counter<'eviction_signal'>;
   readonly #removedImages: Counter<'reason'>;
@@ -73,6 +73,11 @@ export class KubeletMetrics {
       labelNames: ['volume_plugin', 'operation_name', 'status', 'migrated'],
       buckets: storageBuckets,
     });
+    this.#volumeTotal = new Histogram({
+      ...common('volume_operation_total_seconds', 'Seconds from the first attempt to mount a volume to its success'),
+      labelNames: ['plugin_name', 'operation_name'],
+      buckets: storageBuckets,
+    });
     this.#csiCalls = new Histogram({
       ...common('csi_operations_seconds', 'Duration in seconds of calls to CSI drivers by gRPC status code'),
       labelNames: ['driver_name', 'method_name', 'grpc_status_code', 'migrated'],
@@ -117,7 +122,7 @@ export class KubeletMetrics {
    * Records an attempt to set up a volume.
    * @param kind the type of the volume, such as empty-dir
    */
-  volumeMounted(kind: string, seconds: number, hasFailed: boolean): void {
+  volumeMounted(kind: string, seconds: number, hasFailed: boolean, totalSeconds?: number): void {
     const status = hasFailed ? 'fail-unknown' : 'success';
     const labels = {
       volume_plugin: `kubernetes.io/${kind}`,
@@ -126,6 +131,9 @@ export class KubeletMetrics {
       migrated: 'false',
     };
     this.#storage.observe(labels, seconds);
+    if (totalSeconds === undefined) return;
+    const total = { plugin_name: labels.volume_plugin, operation_name: 'overall_volume_mount' };
+    this.#volumeTotal.observe(total, totalSeconds);
   }
 
   csiCalled(driver: string, method: string, status: string, seconds: number): void {

@@ -30,8 +30,8 @@ const replacements: Readonly<Record<string, Replacement>> = {
       'accessSync closeSync createReadStream fchmodSync fchownSync fstatSync fsyncSync lstatSync openSync statfsSync writeSync',
   },
   'node:fs/promises': {
-    './fs.ts': 'constants mkdir mkdtemp open readdir readFile rename rm stat writeFile',
-    absent: 'access appendFile chmod chown lstat readlink realpath rmdir symlink',
+    './fs.ts': 'constants mkdir mkdtemp open readdir readFile realpath rename rm stat writeFile',
+    absent: 'access appendFile chmod chown lstat readlink rmdir symlink',
   },
   'node:http': http,
   'node:http2': { './small-modules.ts': 'constants', absent: 'Http2ServerRequest' },
@@ -72,6 +72,8 @@ const replacements: Readonly<Record<string, Replacement>> = {
   ws: { '../../../../node_modules/ws/wrapper.mjs': 'WebSocket WebSocketServer' },
   '@wherry/pki': { absent: 'createCa ensureClusterPki issue' },
   '@wherry/pki/certificate-request': { absent: 'certificateRequestError readCertificateRequest readRequestSubject' },
+  '@wherry/pki/read-certificate': { absent: 'readCertificate' },
+  '@wherry/pki/stub-request': { absent: 'readStubRequest' },
   '@wherry/pki/verify': { absent: 'connectVerified' },
   '@wherry/raft/transport': { absent: 'fetchMembers GrpcTransport' },
   '@wherry/tracing': { absent: 'startTracing' },
@@ -80,6 +82,7 @@ const replacements: Readonly<Record<string, Replacement>> = {
   'apps/standalone/src/deploy-file.ts': { './small-modules.ts': 'deployFile' },
   'packages/basics/src/download.ts': { './small-modules.ts': 'download' },
   'packages/client/src/transport/connect.ts': { './http.ts': 'connect' },
+  'packages/client/src/transport/proxy.ts': { absent: 'createProxyAgent' },
 };
 
 export const checkoutRoot: string = fileURLToPath(new URL('../../../../', import.meta.url));

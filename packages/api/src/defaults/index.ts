@@ -9,6 +9,7 @@ import {
   defaultApiService,
   defaultFlowSchema,
   defaultMutatingWebhookConfiguration,
+  defaultPodCertificateRequest,
   defaultPolicy,
   defaultPolicyBinding,
   defaultPriorityLevel,
@@ -38,6 +39,10 @@ import {
   defaultReplicationController,
   defaultStatefulSet,
 } from './workloads.ts';
+
+export { disabledGateOf } from '../types/disabled-fields.ts';
+export { dropDisabledFields } from './drop-disabled-fields.ts';
+export { withDefaultPodLevelResources } from './pod-level-resources.ts';
 
 type DefaultedResource = Pick<Resource, 'group' | 'kind' | 'rules'> & Partial<Pick<Resource, 'version'>>;
 
@@ -77,6 +82,7 @@ const defaultsByKind: Readonly<Record<string, (object: never) => void>> = {
   'autoscaling/v1/HorizontalPodAutoscaler': defaultAutoscalerV1,
   'batch/CronJob': defaultCronJob,
   'batch/Job': defaultJob,
+  'certificates.k8s.io/PodCertificateRequest': defaultPodCertificateRequest,
   'discovery.k8s.io/EndpointSlice': defaultEndpointSlice,
   'flowcontrol.apiserver.k8s.io/FlowSchema': defaultFlowSchema,
   'flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration': defaultPriorityLevel,

@@ -2,7 +2,9 @@ import {
   certificateSigningRequests,
   clusterRoleBindings,
   clusterRoles,
+  clusterTrustBundles,
   localSubjectAccessReviews,
+  podCertificateRequests,
   roleBindings,
   roles,
   selfSubjectAccessReviews,
@@ -44,7 +46,7 @@ import {
   serviceAccounts,
   services,
 } from './core.ts';
-import { deviceClasses, resourceClaims, resourceClaimTemplates, resourceSlices } from './devices.ts';
+import { deviceClasses, deviceTaintRules, resourceClaims, resourceClaimTemplates, resourceSlices } from './devices.ts';
 import { endpointSlices, ingressClasses, ingresses, ipAddresses, networkPolicies, serviceCidrs } from './networking.ts';
 import type { Resource } from '../resource.ts';
 import {
@@ -52,6 +54,7 @@ import {
   csiNodes,
   csiStorageCapacities,
   storageClasses,
+  storageVersionMigrations,
   volumeAttachments,
   volumeAttributesClasses,
 } from './storage.ts';
@@ -126,6 +129,8 @@ export const resources: readonly Resource[] = [
   localSubjectAccessReviews,
   selfSubjectRulesReviews,
   certificateSigningRequests,
+  clusterTrustBundles,
+  podCertificateRequests,
   runtimeClasses,
   priorityClasses,
   storageClasses,
@@ -135,6 +140,7 @@ export const resources: readonly Resource[] = [
   csiStorageCapacities,
   volumeAttributesClasses,
   deviceClasses,
+  deviceTaintRules,
   resourceClaims,
   resourceClaimTemplates,
   resourceSlices,
@@ -148,6 +154,7 @@ export const resources: readonly Resource[] = [
   priorityLevelConfigurations,
   customResourceDefinitions,
   apiServices,
+  storageVersionMigrations,
 ];
 
 export function findResource(group: string, version: string, plural: string): Resource | undefined {

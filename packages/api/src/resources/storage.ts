@@ -3,6 +3,7 @@ import {
   csiNodeColumns,
   csiStorageCapacityColumns,
   storageClassColumns,
+  storageVersionMigrationColumns,
   volumeAttachmentColumns,
   volumeAttributesClassColumns,
 } from '../columns/storage.ts';
@@ -14,6 +15,7 @@ import {
   VolumeAttachment,
   VolumeAttributesClass,
 } from '../types/storage.ts';
+import { StorageVersionMigration } from '../types/storage-migration.ts';
 import { defineResource } from './defaults.ts';
 import type { Resource } from '../resource.ts';
 
@@ -71,4 +73,14 @@ export const volumeAttributesClasses: Resource<VolumeAttributesClass> = defineRe
   namespaced: false,
   schema: VolumeAttributesClass,
   columns: volumeAttributesClassColumns,
+});
+
+export const storageVersionMigrations: Resource<StorageVersionMigration> = defineResource<StorageVersionMigration>({
+  group: 'storagemigration.k8s.io',
+  kind: 'StorageVersionMigration',
+  plural: 'storageversionmigrations',
+  namespaced: false,
+  schema: StorageVersionMigration,
+  columns: storageVersionMigrationColumns,
+  subresources: ['status'],
 });

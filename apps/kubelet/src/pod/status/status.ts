@@ -68,7 +68,7 @@ export function computePodStatus(inRuntime: PodStatusInput, host: HostAddresses)
       phase,
       initStatuses,
       statuses,
-      sandboxReady: sandbox !== undefined,
+      observed,
       optional: [...(ended ? [] : resizeConditions(input)), ...restartAllConditions(pod, observed, phase)],
       disruption: disruptionOf(input),
     },

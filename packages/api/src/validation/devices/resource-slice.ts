@@ -168,7 +168,7 @@ function* validateAttribute(attribute: DeviceAttribute, field: string): FieldErr
   yield* invalidIf(version !== undefined && !semanticVersion.test(version), `${field}.version`, version, detail);
 }
 
-function* validateDeviceTaint({ key, value = '', effect }: DeviceTaint, field: string): FieldErrors {
+export function* validateDeviceTaint({ key, value = '', effect }: DeviceTaint, field: string): FieldErrors {
   yield* validateQualifiedName(key, `${field}.key`);
   yield* invalidWithMessages(isLabelValue(value), value, `${field}.value`);
   yield* validateRequiredEnum(effect, deviceTaintEffects, `${field}.effect`);
@@ -246,6 +246,9 @@ function* validateRange(
   if (step <= 0n) yield fieldInvalid(path, range.step, 'must be greater than zero');
   else {
     yield* invalidIf(min + step > total, path, range.step, `one step is larger than capacity value: ${capacity}`);
+    for (const [name, value = '0'] of Object.entries({ default: amount, ...range })) {
+      yield* invalidIf(nano(value) < 0n, `${field}.${name}`, value, 'must be greater than or equal to 0');
+    }
     for (const value of [amount, range.max ?? range.min]) {
       const detail = `value is not a multiple of a given step (${range.step}) from (${range.min})`;
       yield* invalidIf((nano(value) - min) % step !== 0n, path, value, detail);

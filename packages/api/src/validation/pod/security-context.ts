@@ -3,7 +3,7 @@ import type { PodSpec } from '../../types/core/pod.ts';
 import type { AppArmorProfile, SeccompProfile, SecurityContext } from '../../types/core/security-context.ts';
 import { inclusiveRangeMessage, invalidIf, maxInt32, validateOptionalEnum, type FieldErrors } from '../rules.ts';
 import { asNewerRule } from '../stored-errors.ts';
-import { validateLocalDescendingPath } from './volume.ts';
+import { validateLocalDescendingPath } from '../storage/volume-paths.ts';
 
 export function* validateSecurityContext(context: SecurityContext | undefined, field: string): FieldErrors {
   if (context === undefined) return;
@@ -69,9 +69,9 @@ function* validateRunAsIds(
   yield* validateUnixId(context.runAsGroup, `${field}.runAsGroup`);
 }
 
-export function* validateUnixId(value: number | undefined, field: string): FieldErrors {
-  if (value !== undefined && (value < 0 || value > maxInt32)) {
-    yield fieldInvalid(field, value, inclusiveRangeMessage(0, maxInt32));
+export function* validateUnixId(value: number | undefined, field: string, max = maxInt32): FieldErrors {
+  if (value !== undefined && (value < 0 || value > max)) {
+    yield fieldInvalid(field, value, inclusiveRangeMessage(0, max));
   }
 }
 

@@ -8,7 +8,7 @@ const storage = 'storage.k8s.io';
 const managePods = allowResources('create delete list patch watch', 'core', 'pods');
 
 /**
- * The rules of upstream's controllers, by controller name (Kubernetes 1.36 with the features that are on by default).
+ * The rules of upstream's controllers, by controller name (Kubernetes 1.37 with the features that are on by default).
  * Each controller has a ClusterRole `system:controller:NAME`, bound to the service account kube-system/NAME.
  */
 export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = {
@@ -71,6 +71,8 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
     allowResources(readVerbs, claims, 'resourceclaims'),
     allowResources(readVerbs, claims, 'resourceslices'),
     allowResources(readVerbs, claims, 'deviceclasses'),
+    allowResources(readVerbs, claims, 'devicetaintrules'),
+    allowResources('update patch', claims, 'devicetaintrules/status'),
     writeEvents,
   ],
   'disruption-controller': [
@@ -133,6 +135,11 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
     managePods,
     writeEvents,
   ],
+  'kube-apiserver-serving-clustertrustbundle-publisher': [
+    allowResources('attest', certificates, 'signers', 'kubernetes.io/kube-apiserver-serving'),
+    allowResources('create update delete list watch', certificates, 'clustertrustbundles'),
+    writeEvents,
+  ],
   'legacy-service-account-token-cleaner': [
     allowResources('get', 'core', 'configmaps', 'kube-apiserver-legacy-service-account-token-tracking'),
     allowResources('delete patch', 'core', 'secrets'),
@@ -166,6 +173,7 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
     allowResources(readVerbs, 'core', 'nodes'),
     allowResources('patch', 'core', 'pods/status'),
   ],
+  podcertificaterequestcleaner: [allowResources('get list watch delete', certificates, 'podcertificaterequests')],
   'pv-protection-controller': [allowResources('get list watch update', 'core', 'persistentvolumes'), writeEvents],
   'pvc-protection-controller': [
     allowResources('get list watch update', 'core', 'persistentvolumeclaims'),
@@ -239,6 +247,12 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
     allowResources('update delete', 'core', 'persistentvolumeclaims'),
     allowResources('update', 'core', 'pods/finalizers'),
     writeEvents,
+  ],
+  'storage-version-migrator-controller': [
+    allowResources('list patch', '*', '*'),
+    allowResources('get', 'apiextensions.k8s.io', 'customresourcedefinitions'),
+    allowResources('patch', 'apiextensions.k8s.io', 'customresourcedefinitions/status'),
+    allowResources('update', 'storagemigration.k8s.io', 'storageversionmigrations/status'),
   ],
   'ttl-after-finished-controller': [allowResources('get list watch delete', 'batch', 'jobs'), writeEvents],
   'ttl-controller': [allowResources('update patch list watch', 'core', 'nodes'), writeEvents],

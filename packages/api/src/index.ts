@@ -94,6 +94,7 @@ export {
   podQosClass,
   podRequests,
   resourceAmounts,
+  resourceQuantities,
   withResourcesDuringResize,
   type PodResources,
   type QosClass,

@@ -258,6 +258,20 @@ test('a resize waits for free resources, and restarts containers if their policy
   expect(resized.status?.containerStatuses?.[0]?.allocatedResources).toEqual(sized(cpus * 700).requests);
 });
 
+test('a pod gets the resources and the host port of one that was deleted by force and still runs', async () => {
+  const { image, client } = node;
+  const { status } = await client.resource(nodes).get('node');
+  const resources = { requests: { 'ephemeral-storage': status?.allocatable?.['ephemeral-storage'] as string } };
+  const ports = [{ containerPort: 80, hostPort: 18_093 }];
+  const containers = [{ name: 'app', image, command: ['sleep', '1000'], resources, ports }];
+  for (const name of ['predecessor', 'successor']) {
+    await node.create(name, { containers });
+    const pod = await node.pod(name, (one) => one.status?.phase !== 'Pending');
+    expect(pod.status?.phase, pod.status?.message).toBe('Running');
+    await client.resource(pods).delete(name, { namespace, gracePeriodSeconds: 0 });
+  }
+});
+
 test('an extended resource in the capacity of the node can be allocated', async () => {
   const status = { capacity: { 'example.com/dongle': '4' } };
   const api = node.client.resource(nodes);

@@ -69,6 +69,7 @@ export class PodManager {
 
   remove(pod: Pod): void {
     this.#workers.get(pod.metadata.uid ?? '')?.remove(pod);
+    this.#retryResizes();
   }
 
   wake(podUid: string): void {
@@ -198,9 +199,14 @@ export class PodManager {
     return node() ?? { metadata: { name: nodeName }, spec: {}, status: { allocatable: { ...allocatable } } };
   }
 
-  /** Returns the other pods that use resources of this node, with the resources that were granted to them. */
+  /**
+   * Returns the other pods that use resources of this node, with the resources that were granted to them. A pod that was
+   * deleted by force may still run. It does not count, because the scheduler gives its resources away at once.
+   */
   #othersOf(pod: Pod): Pod[] {
-    return this.activePods.filter(({ metadata }) => metadata.uid !== pod.metadata.uid);
+    return this.workers
+      .filter((worker) => worker.uid !== pod.metadata.uid && !worker.removed && this.#isActive(worker))
+      .map((worker) => worker.granted);
   }
 
   #isActive({ uid, pod, history }: PodWorker): boolean {
@@ -220,7 +226,9 @@ export class PodManager {
 
   /** Checks pending resizes again, after another pod has ended or shrunk. */
   #retryResizes(): void {
-    const waiting = [...this.#workers.values()].filter(({ history }) => history.resize.pending?.reason === 'Deferred');
+    const waiting = this.workers.filter(
+      ({ removed, history }) => !removed && history.resize.pending?.reason === 'Deferred',
+    );
     waiting.sort((a, b) => compareWaitingResizes(a.pod, b.pod));
     for (const worker of waiting) {
       this.#resize(worker, worker.pod);

@@ -240,16 +240,36 @@ test('a resize waits for free resources, and restarts containers if their policy
   await node.create('small', { containers: [{ name: 'app', image, command, resizePolicy, resources: sized(10) }] });
   await node.pod('large', (pod) => pod.status?.phase === 'Running');
   await node.pod('small', (pod) => pod.status?.phase === 'Running');
-  const containers = [{ name: 'app', resources: sized(cpus * 700) }];
   const options = { type: 'strategic', namespace, subresource: 'resize' } as const;
-  await client.resource(pods).patch('small', { spec: { containers } }, options);
-  const { status } = await node.pod('small', (pod) =>
-    Boolean(pod.status?.conditions?.some(({ type, reason }) => type === 'PodResizePending' && reason === 'Deferred')),
-  );
+  const resize = (name: string, cpu: number) =>
+    client.resource(pods).patch(name, { spec: { containers: [{ name: 'app', resources: sized(cpu) }] } }, options);
+  const isDeferred = ({ status }: Pod): boolean =>
+    Boolean(status?.conditions?.some(({ type, reason }) => type === 'PodResizePending' && reason === 'Deferred'));
+  await resize('small', cpus * 550);
+  const { status } = await node.pod('small', isDeferred);
   expect(status?.containerStatuses?.[0]).toMatchObject({ restartCount: 0, allocatedResources: { cpu: '10m' } });
+  await resize('large', cpus * 310);
+  await node.pod('small', (pod) => pod.status?.containerStatuses?.[0]?.restartCount === 1);
+
+  await resize('small', cpus * 700);
+  await node.pod('small', isDeferred);
   await client.resource(pods).delete('large', { namespace, gracePeriodSeconds: 1 });
-  const resized = await node.pod('small', (pod) => pod.status?.containerStatuses?.[0]?.restartCount === 1);
+  const resized = await node.pod('small', (pod) => pod.status?.containerStatuses?.[0]?.restartCount === 2);
   expect(resized.status?.containerStatuses?.[0]?.allocatedResources).toEqual(sized(cpus * 700).requests);
+});
+
+test('a pod gets the resources and the host port of one that was deleted by force and still runs', async () => {
+  const { image, client } = node;
+  const { status } = await client.resource(nodes).get('node');
+  const resources = { requests: { 'ephemeral-storage': status?.allocatable?.['ephemeral-storage'] as string } };
+  const ports = [{ containerPort: 80, hostPort: 18_093 }];
+  const containers = [{ name: 'app', image, command: ['sleep', '1000'], resources, ports }];
+  for (const name of ['predecessor', 'successor']) {
+    await node.create(name, { containers });
+    const pod = await node.pod(name, (one) => one.status?.phase !== 'Pending');
+    expect(pod.status?.phase, pod.status?.message).toBe('Running');
+    await client.resource(pods).delete(name, { namespace, gracePeriodSeconds: 0 });
+  }
 });
 
 test('an extended resource in the capacity of the node can be allocated', async () => {

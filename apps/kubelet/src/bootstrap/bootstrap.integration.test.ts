@@ -269,6 +269,7 @@ test('the cluster signs a serving certificate, which the node uses for new conne
   await using kubelet = new RestClient(await cluster.clientConfig('system:node:n8', ['system:nodes']));
   const own = await issue(await createCa('self'), { commonName: 'n8', usages: ['server'] });
   const server = new KubeletServer({
+    configuration: {},
     host: '127.0.0.1',
     port: 0,
     ...own,

@@ -89,7 +89,7 @@ test('the kubelet requires permission to read the metrics, and answers even if t
   const log = createLogger('test');
   log.level = 'silent';
   const options = { host: '127.0.0.1', port: 0, ...serving, clientCa: ca.cert, parts, manager, log };
-  const server = new KubeletServer(options as unknown as KubeletServerOptions);
+  const server = new KubeletServer({ ...options, configuration: {} } as unknown as KubeletServerOptions);
   const stop = new AbortController();
   await server.listen(stop.signal);
   const get = async (identity: object): Promise<[code: number | undefined, body: string]> => {

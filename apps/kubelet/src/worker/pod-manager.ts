@@ -3,7 +3,7 @@ import { recordPodEvent } from '../events.ts';
 import type { DeviceUse } from '../plugins/devices/device-manager.ts';
 import type { AdmissionRejection } from '../pod/admission/admission-rejection.ts';
 import { admitPod, checkPodSize } from '../pod/admission/admit.ts';
-import { grantResize } from '../pod/plan/resize.ts';
+import { compareWaitingResizes, grantResize, hasFreedResources } from '../pod/plan/resize.ts';
 import { nodeShutdownReasons } from '../pod/state/pod-history.ts';
 import { isEnding, isStaticPod, runningContainers } from '../pod/state/pod-properties.ts';
 import type { KubeletComponents } from './kubelet-components.ts';
@@ -50,9 +50,10 @@ export class PodManager {
     const uid = pod.metadata.uid ?? '';
     const known = this.#workers.get(uid);
     if (known !== undefined) {
+      const before = known.granted;
       if (known.pod.metadata.generation !== pod.metadata.generation) this.#resize(known, pod);
       known.update(pod);
-      if (isPodTerminal(pod)) this.#retryResizes();
+      if (isPodTerminal(pod) || hasFreedResources(before, known.granted)) this.#retryResizes();
       return;
     }
     const worker = this.#begin(pod);
@@ -68,6 +69,7 @@ export class PodManager {
 
   remove(pod: Pod): void {
     this.#workers.get(pod.metadata.uid ?? '')?.remove(pod);
+    this.#retryResizes();
   }
 
   wake(podUid: string): void {
@@ -197,9 +199,14 @@ export class PodManager {
     return node() ?? { metadata: { name: nodeName }, spec: {}, status: { allocatable: { ...allocatable } } };
   }
 
-  /** Returns the other pods that use resources of this node, with the resources that were granted to them. */
+  /**
+   * Returns the other pods that use resources of this node, with the resources that were granted to them. A pod that was
+   * deleted by force may still run. It does not count, because the scheduler gives its resources away at once.
+   */
   #othersOf(pod: Pod): Pod[] {
-    return this.activePods.filter(({ metadata }) => metadata.uid !== pod.metadata.uid);
+    return this.workers
+      .filter((worker) => worker.uid !== pod.metadata.uid && !worker.removed && this.#isActive(worker))
+      .map((worker) => worker.granted);
   }
 
   #isActive({ uid, pod, history }: PodWorker): boolean {
@@ -217,13 +224,12 @@ export class PodManager {
     if (event !== undefined) recordPodEvent(this.#parts, pod, event.type, event.reason, event.message);
   }
 
-  /**
-   * Checks pending resizes again, after another pod has released its resources. Pods with the highest priority come
-   * first.
-   */
+  /** Checks pending resizes again, after another pod has ended or shrunk. */
   #retryResizes(): void {
-    const waiting = [...this.#workers.values()].filter(({ history }) => history.resize.pending?.reason === 'Deferred');
-    waiting.sort((a, b) => (b.pod.spec.priority ?? 0) - (a.pod.spec.priority ?? 0));
+    const waiting = this.workers.filter(
+      ({ removed, history }) => !removed && history.resize.pending?.reason === 'Deferred',
+    );
+    waiting.sort((a, b) => compareWaitingResizes(a.pod, b.pod));
     for (const worker of waiting) {
       this.#resize(worker, worker.pod);
       worker.wake();

@@ -1,5 +1,13 @@
-import { compareQuantities, quantityMilliValue, quantityValue } from '@wherry/apimachinery';
+import {
+  formatQuantity,
+  quantityFromMilliValue,
+  quantityFromValue,
+  quantityMilliValue,
+  quantityValue,
+  type Quantity,
+} from '@wherry/apimachinery';
 import type { Container } from '../types/core/container.ts';
+import type { PodStatus } from '../types/core/pod-status.ts';
 import type { Pod } from '../types/core/pod.ts';
 
 /** The resources of a pod. `other` holds all further resources by name: huge pages in bytes, and extended resources. */
@@ -33,6 +41,21 @@ export function resourceAmounts({
   return { cpu: cpuMilli / 1000, memory: memoryBytes, 'ephemeral-storage': ephemeralStorageBytes, ...other };
 }
 
+/** Returns the resources as quantities, by their names in the API. */
+export function resourceQuantities({
+  cpuMilli,
+  memoryBytes,
+  ephemeralStorageBytes,
+  other,
+}: PodResources): Record<string, Quantity> {
+  const found: Record<string, Quantity> = {};
+  if (cpuMilli > 0) found['cpu'] = quantityFromMilliValue(cpuMilli);
+  if (memoryBytes > 0) found['memory'] = quantityFromValue(memoryBytes, 'BinarySI');
+  if (ephemeralStorageBytes > 0) found['ephemeral-storage'] = quantityFromValue(ephemeralStorageBytes, 'BinarySI');
+  for (const [name, amount] of Object.entries(other)) found[name] = quantityFromValue(amount);
+  return found;
+}
+
 /**
  * Whether a resize of the pod is not finished: the kubelet has not seen the newest spec yet, or the resize is pending
  * or in progress.
@@ -44,32 +67,56 @@ export function isPodBeingResized({ metadata, status }: Pod): boolean {
 }
 
 /**
- * Returns the pod with the resources that count against its node and its quota during a resize: the larger of the
- * current and the requested ones. A resize that does not fit on the node is not carried out, so it does not count.
+ * Returns the pod with the resources that count against its node and its quota during a resize: the largest of its
+ * desired, allocated and actual totals. A resize that does not fit on the node is not carried out, so it does not count.
  */
 export function withResourcesDuringResize(pod: Pod): Pod {
   if (!isPodBeingResized(pod)) return pod;
-  const { containerStatuses = [], initContainerStatuses = [], conditions = [] } = pod.status ?? {};
-  const statuses = new Map([...initContainerStatuses, ...containerStatuses].map((status) => [status.name, status]));
+  const conditions = pod.status?.conditions ?? [];
   const isInfeasible = conditions.some(({ type, reason }) => type === 'PodResizePending' && reason === 'Infeasible');
-  const held = (container: Container): Container => {
-    const { resources: actual, allocatedResources } = statuses.get(container.name) ?? {};
-    if (actual === undefined) return container;
-    const wanted = isInfeasible ? undefined : container.resources;
-    const requests = larger(wanted?.requests, actual.requests, allocatedResources);
-    return { ...container, resources: { requests, limits: larger(wanted?.limits, actual.limits) } };
+  const desired = { ...pod, spec: { ...pod.spec, overhead: undefined } };
+  const states = [withReportedResources(desired, 'allocated'), withReportedResources(desired, 'actual')];
+  if (!isInfeasible) states.push(desired);
+  // Only CPU and memory can be resized. In spec.resources, they replace the totals of the containers.
+  const held = (kind: 'requests' | 'limits'): Record<string, string> => {
+    const peak = noResources();
+    for (const state of states) raiseToMaximum(peak, podResources(state, kind));
+    const { cpuMilli, memoryBytes } = podResources(desired, kind);
+    const list = { ...pod.spec.resources?.[kind] };
+    if (peak.cpuMilli !== cpuMilli) list['cpu'] = formatQuantity(quantityFromMilliValue(peak.cpuMilli));
+    if (peak.memoryBytes !== memoryBytes) list['memory'] = formatQuantity(quantityFromValue(peak.memoryBytes));
+    return list;
   };
-  const { containers, initContainers } = pod.spec;
-  return { ...pod, spec: { ...pod.spec, containers: containers.map(held), initContainers: initContainers?.map(held) } };
+  return { ...pod, spec: { ...pod.spec, resources: { requests: held('requests'), limits: held('limits') } } };
 }
 
-function larger(...lists: (Record<string, string> | undefined)[]): Record<string, string> {
-  const found: Record<string, string> = {};
-  for (const [name, amount] of lists.flatMap((list) => Object.entries(list ?? {}))) {
-    const before = found[name];
-    if (before === undefined || compareQuantities(amount, before) > 0) found[name] = amount;
-  }
-  return found;
+/** Returns the pod with the resources that the kubelet has allocated or applied, as far as the status has them. */
+function withReportedResources(pod: Pod, state: 'allocated' | 'actual'): Pod {
+  const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
+  const statuses = new Map([...initContainerStatuses, ...containerStatuses].map((status) => [status.name, status]));
+  const withReported = <T extends Pick<Container, 'resources'>>(spec: T, status: ReportedResources | undefined): T => {
+    if (status?.resources === undefined) return spec;
+    const requests = { ...status.resources.requests, ...(state === 'allocated' ? status.allocatedResources : {}) };
+    return { ...spec, resources: { requests, limits: status.resources.limits } };
+  };
+  const reported = (container: Container): Container => withReported(container, statuses.get(container.name));
+  const { containers, initContainers } = pod.spec;
+  const spec = { ...pod.spec, containers: containers.map(reported), initContainers: initContainers?.map(reported) };
+  return { ...pod, spec: withReported(spec, reportedPodLevelResources(pod)) };
+}
+
+type ReportedResources = Pick<PodStatus, 'resources' | 'allocatedResources'>;
+
+/** Returns the reported values of the resources in spec.resources. The status can also have sums of the containers. */
+function reportedPodLevelResources({ spec: { resources: own }, status }: Pod): ReportedResources | undefined {
+  if (own === undefined || status?.resources === undefined) return undefined;
+  const only = (kind: 'requests' | 'limits', list: Record<string, string> = {}): Record<string, string> =>
+    Object.fromEntries(Object.entries(list).filter(([name]) => own[kind]?.[name] !== undefined));
+  const { requests, limits } = status.resources;
+  return {
+    resources: { requests: only('requests', requests), limits: only('limits', limits) },
+    allocatedResources: only('requests', status.allocatedResources),
+  };
 }
 
 export type QosClass = 'Guaranteed' | 'Burstable' | 'BestEffort';

@@ -11,6 +11,7 @@ export const manualSuites: readonly Suite[] = [
     covers: [
       'apps/wherry/src/{commands,config}',
       'apps/*/src/{flags,options}.ts',
+      'apps/apiserver/src/discovery/older-collector.ts',
       'apps/{standalone,npm-package}',
       'packages/kubectl',
     ],

@@ -4,7 +4,7 @@ import type { Served } from '../registry/served.ts';
 import { jsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
 import type { SubresourceTable } from '../verbs/handler.ts';
 import type { ApiGroup, GroupVersions } from './group-versions.ts';
-import { verbsForClient } from './older-collector.ts';
+import { isOlderCollector, verbsForClient } from './older-collector.ts';
 import type { OpenApiEndpoints } from './openapi.ts';
 import { subresourceInfo } from './subresource-info.ts';
 
@@ -44,7 +44,8 @@ export class Discovery {
   async answer(context: RequestContext, advertised: string): Promise<Answer | undefined> {
     const path = context.info.path.replace(/\/+$/, '');
     if (path === '/api' || path === '/apis') {
-      const version = aggregatedVersion(context.headers.accept ?? '');
+      // All clients share the aggregated document. Without it, an older collector reads the list of each group.
+      const version = isOlderCollector(context) ? undefined : aggregatedVersion(context.headers.accept ?? '');
       if (version !== undefined) return this.#aggregate(context, path === '/api', version);
       return path === '/api' ? jsonAnswer(200, apiVersions(advertised), { vary: 'Accept' }) : this.#groupList();
     }

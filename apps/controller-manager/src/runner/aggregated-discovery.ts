@@ -1,7 +1,7 @@
 import { findResource } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import type { DiscoveredResources, DiscoveredResource } from './controller.ts';
-import { discoverResources, resourceFromDiscovery, withoutRepeats } from './discover.ts';
+import { discoverResources, discoveryQuery, resourceFromDiscovery, withoutRepeats } from './discover.ts';
 
 interface GroupList {
   readonly items: readonly Group[];
@@ -62,6 +62,7 @@ export class AggregatedDiscovery {
     const { status, headers, body } = await this.#client.raw({
       method: 'GET',
       path,
+      query: discoveryQuery,
       accept: `${aggregated},application/json`,
       headers: known === undefined ? {} : { 'if-none-match': known.etag },
     });

@@ -22,6 +22,9 @@ interface ServedResource {
   verbs: string[];
 }
 
+/** Without this parameter, the apiserver takes this client for version 0.3.0, and offers no watches of newer kinds. */
+export const discoveryQuery = { allKinds: 'true' };
+
 /**
  * Lists all resources, with one request for each version of each API group. Subresources are omitted.
  * @throws {Error} if the list of groups cannot be read
@@ -108,8 +111,7 @@ async function orNone<T>(answer: Promise<T>): Promise<T | undefined> {
 async function resourcesIn(client: RestClient, groupVersion: string): Promise<DiscoveredResource[]> {
   const [version = '', group = ''] = groupVersion.split('/').toReversed();
   const path = group === '' ? `/api/${pathSegment(version)}` : `/apis/${pathSegment(group)}/${pathSegment(version)}`;
-  // Without the parameter, the apiserver takes this client for version 0.3.0, and offers no watches of newer kinds.
-  const { resources } = await client.request<ResourceList>({ method: 'GET', path, query: { allKinds: 'true' } });
+  const { resources } = await client.request<ResourceList>({ method: 'GET', path, query: discoveryQuery });
   return resources
     .filter((item) => !item.name.includes('/'))
     .map((item) => {

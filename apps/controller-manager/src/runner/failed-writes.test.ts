@@ -1,4 +1,14 @@
-import { cronJobs, daemonSets, nodes, pods, resources, type CronJob, type Node, type Resource } from '@wherry/api';
+import {
+  cronJobs,
+  daemonSets,
+  jobs,
+  nodes,
+  pods,
+  resources,
+  type CronJob,
+  type Node,
+  type Resource,
+} from '@wherry/api';
 import { alreadyExists, timeout, type KubeObject } from '@wherry/apimachinery';
 import { mustParseCidr } from '@wherry/basics';
 import { keyOf, RestClient, type Clock, type ObjectStore, type RestRequest, type Worker } from '@wherry/client';
@@ -6,6 +16,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { eventually } from '@wherry/harness/wait';
 import { cronJobController } from '../cron-job/controller.ts';
 import { daemonSetController } from '../daemon-set/controller.ts';
+import { jobController } from '../job/controller.ts';
 import { nodeIpamController } from '../node-ipam/controller.ts';
 import { nodeLifecycleController } from '../node-lifecycle/controller.ts';
 import { objectInput, type Controller } from './controller.ts';
@@ -45,6 +56,8 @@ function start(controller: Controller, key: string) {
     advance: (ms: number) => void (nowMs += ms),
     cache: (resource: Resource, ...objects: KubeObject[]) =>
       void (informers.of(resource).store as ObjectStore<KubeObject>).replace(objects),
+    reachVersion: (resource: Resource, version: string) =>
+      void vi.spyOn(informers.of(resource), 'lastResourceVersion', 'get').mockReturnValue(version),
     /** Reconciles the key once, and returns the requests for a resource. They fail with `error`, if there is one. */
     async round(plural: string, error?: Error, resourceVersion?: string): Promise<RestRequest[]> {
       const sent: RestRequest[] = [];
@@ -156,6 +169,23 @@ test('an object does not inherit the memory of an earlier one with its name', as
   cache(cronJobs, cronJob('2', '* * * * *'));
   advance(70_000);
   expect(createdNames(await round('jobs'))).toEqual(['tick-1']);
+});
+
+test('a Job does not wait for a pod of an earlier Job with its name, which the cache has never shown', async () => {
+  const { round, cache, reachVersion } = start(jobController(1), 'ns/work');
+  const job = (uid: string) => {
+    const template = { metadata: { labels: { uid } }, spec: { containers: [] } };
+    const spec = { parallelism: 1, selector: { matchLabels: { uid } }, template };
+    return { metadata: { namespace: 'ns', name: 'work', uid }, spec };
+  };
+  const podOf = (uid: string) => ({ body: { metadata: { ownerReferences: [{ uid }] } } });
+  reachVersion(pods, '6');
+  cache(jobs, job('old'));
+  expect(await round('pods', undefined, '7')).toMatchObject([podOf('old')]);
+  expect(await round('pods')).toEqual([]);
+  cache(jobs, job('new'));
+  reachVersion(pods, '8');
+  expect(await round('pods')).toMatchObject([podOf('new')]);
 });
 
 const lifecycle = {

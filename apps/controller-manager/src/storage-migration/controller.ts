@@ -2,6 +2,7 @@ import { formatGroupResource, StatusError } from '@wherry/apimachinery';
 import {
   customResourceDefinitions,
   hasMigrationCondition,
+  splitApiVersion,
   storageVersionMigrations,
   type CustomResourceDefinition,
   type StorageVersionMigration,
@@ -41,7 +42,7 @@ export function storageVersionMigrator(): Controller<MigrationView, Position> {
     },
     reportsFailures: true,
     retryMs,
-    // A page counts only after its status is written. An apiserver that is too old for that does not convert all objects.
+    // A page is repeated if the status cannot be written, because the patches may have gone to an older apiserver too.
     memoryAfterFailure: (_planned, before) => before,
     view,
     reconcile: reconcileMigration,
@@ -72,9 +73,13 @@ async function readTarget(
 ): Promise<Target> {
   if (definition?.metadata.deletionTimestamp !== undefined) return { state: 'missing' };
   const { resources, failures } = await live.discover();
+  // An older apiserver accepts an empty patch, but may leave the object in its old version.
+  if (!resources.some(({ resource }) => resourceName(resource) === resourceName(storageVersionMigrations)))
+    return { state: 'unreadable', message: 'the apiserver is too old for migrations' };
   const found = resources.find(({ resource }) => resourceName(resource) === migratedResourceOf(migration));
   if (found === undefined) {
-    const failure = failures.find(({ groupVersion }) => groupVersion.startsWith(`${migration.spec.resource.group}/`));
+    const { group = '' } = migration.spec.resource;
+    const failure = failures.find(({ groupVersion }) => splitApiVersion(groupVersion).group === group);
     return failure === undefined ? { state: 'missing' } : { state: 'unreadable', message: failure.message };
   }
   // A conversion webhook can lose fields on the way through another version.

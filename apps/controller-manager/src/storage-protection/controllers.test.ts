@@ -1,7 +1,7 @@
 import { persistentVolumeClaims, type PersistentVolumeClaim, type VolumeAttributesClass } from '@wherry/api';
 import { expect, test } from 'vitest';
 import type { ViewSources } from '../runner/controller.ts';
-import { volumeAttributesClassProtectionController } from './controllers.ts';
+import { claimProtectionController, volumeAttributesClassProtectionController } from './controllers.ts';
 
 const finalizer = 'kubernetes.io/vac-protection';
 const deleted = { deletionTimestamp: '2026-01-01T00:00:00Z', finalizers: ['example.com/mine', finalizer] };
@@ -32,4 +32,20 @@ test('a deleted VolumeAttributesClass is kept while the spec or status of a clai
   ];
   for (const claim of claims) expect(await finalizersOf(deleted, [claim])).toBeUndefined();
   expect(await finalizersOf(deleted, [{ spec: { volumeAttributesClassName: 'slow' } }])).toEqual(['example.com/mine']);
+});
+
+const protectedClaim = { name: 'data', finalizers: ['kubernetes.io/pvc-protection'] };
+
+test('the condition Unused waits for a missing finalizer, which a write of the old metadata would remove again', () => {
+  const claim = { metadata: { name: 'data' }, spec: {}, status: { phase: 'Bound' } };
+  const plan = claimProtectionController().reconcile({ claim, isUsed: true }, 0);
+  expect(plan.update).toMatchObject([{ object: { metadata: protectedClaim } }]);
+  expect(plan.status).toBeUndefined();
+});
+
+test('the condition Unused stays current after a claim has lost its volume', () => {
+  const status = { phase: 'Lost', conditions: [{ type: 'Unused', status: 'True' }] };
+  const claim = { metadata: protectedClaim, spec: {}, status };
+  const plan = claimProtectionController().reconcile({ claim, isUsed: true }, 0);
+  expect(plan.status).toMatchObject([{ object: { status: { conditions: [{ type: 'Unused', status: 'False' }] } } }]);
 });

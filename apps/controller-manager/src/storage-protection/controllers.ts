@@ -45,10 +45,11 @@ export function claimProtectionController(): Controller<{ claim: PersistentVolum
         cache.byIndex(pods, 'claim', key).some(uses) || (await live.list(pods, namespace)).items.some(uses);
       return { claim, isUsed };
     },
-    reconcile: ({ claim, isUsed }, now) => ({
-      ...reconcileProtectionFinalizer('persistentvolumeclaims', claim, claimFinalizer, isUsed),
-      ...reconcileUnusedCondition(claim, isUsed, now),
-    }),
+    reconcile({ claim, isUsed }, now) {
+      const plan = reconcileProtectionFinalizer('persistentvolumeclaims', claim, claimFinalizer, isUsed);
+      // A status update also writes the metadata, so it would undo a change of the finalizers in the same plan.
+      return plan.update === undefined ? reconcileUnusedCondition(claim, isUsed, now) : plan;
+    },
   };
 }
 

@@ -14,7 +14,8 @@ const unused = {
 /** Keeps the condition Unused of a claim current. Before the claim is bound, a write would conflict with the binder. */
 export function reconcileUnusedCondition(claim: PersistentVolumeClaim, isUsed: boolean, now: number): Plan {
   const { metadata, status } = claim;
-  if (status?.phase !== 'Bound' || metadata.deletionTimestamp !== undefined) return {};
+  const wasBound = status?.phase === 'Bound' || status?.phase === 'Lost';
+  if (!wasBound || metadata.deletionTimestamp !== undefined) return {};
   const wanted = isUsed ? used : unused;
   if (getCondition(status.conditions, type)?.status === wanted.status) return {};
   const conditions = withCondition(status.conditions, wanted, formatTime(now));

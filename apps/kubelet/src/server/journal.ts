@@ -30,6 +30,8 @@ export async function writeJournal(
   filters: LogFilters,
   response: ServerResponse,
 ): Promise<void> {
+  // The event `close` has passed if the client has left already.
+  if (response.destroyed) return;
   const child = spawn('journalctl', journalArguments(units, filters), { stdio: ['ignore', 'pipe', 'pipe'] });
   // The output is closed too, because the client may have stopped reading.
   const stop = (): void => {
@@ -46,6 +48,7 @@ export async function writeJournal(
   const [errors] = await Promise.all([text(child.stderr), once(child, 'close')]);
   if (isLate)
     throw new HttpError(504, `the journal was not read within ${timeoutMs / 1000}s; use tailLines or sinceTime`);
+  if (child.signalCode !== null && !response.destroyed) throw new Error(`journalctl was ended by ${child.signalCode}`);
   // If a pattern matches nothing, journalctl fails without a message.
   if (child.exitCode !== 0 && errors !== '') throw new HttpError(406, `journalctl: ${errors.trim()}`);
 }

@@ -31,11 +31,13 @@ import {
 import { web } from '../set-ups/set-up.ts';
 import { api, key, settings } from './pod-faults.ts';
 import {
+  condition,
   creates,
   hasCertificate,
   inShell,
   passes,
   privateRegistry,
+  reports,
   type Action,
   type Case,
   type FaultTable,
@@ -148,6 +150,18 @@ export const objectFaults = {
   },
   ScaledToZero: { steps: [web({}, { replicas: 0 })] },
   'ScaledToZero behind a Service': { steps: [web({}, { replicas: 0 }), service('web', 'web')] },
+  'ScaledToZero by an autoscaler': {
+    steps: [
+      web(cpu, { replicas: 0 }),
+      autoscaler({
+        minReplicas: 0,
+        metrics: [{ type: 'External', external: { metric: { name: 'queue' }, target: { type: 'Value', value: 1 } } }],
+      }),
+      reports('hpa/web', condition('ScaledToZero', 'True')),
+    ],
+    // The cluster has no server for the metric. It can only be removed if the repair has raised minReplicas.
+    after: ['patch hpa web --type=merge -p {"spec":{"metrics":null}}'],
+  },
   Suspended: { steps: [job('web', {}, { suspend: true })] },
   UpdateStopsAll: { steps: [web({}, { replicas: 2, strategy: { rollingUpdate: { maxUnavailable: 2 } } })] },
   SharedClaim: {

@@ -30,6 +30,10 @@ export class SimulatedPod {
     return this.actions.flatMap((action) => (action.type === 'startContainer' ? action.name : []));
   }
 
+  get observed(): ObservedPod {
+    return { sandboxes: this.#sandboxes, containers: this.#containers };
+  }
+
   status(name: string): ContainerStatus | undefined {
     return reportedStatus(this.pod, name);
   }
@@ -42,8 +46,7 @@ export class SimulatedPod {
 
   /** Reports the status and executes one plan, in the order of the pod's worker. */
   sync(): readonly PodAction[] {
-    const observed: ObservedPod = { sandboxes: this.#sandboxes, containers: this.#containers };
-    const { pod, history, nowMs } = this;
+    const { pod, observed, history, nowMs } = this;
     history.lastRuns = findLastRuns(pod, observed, history, nowMs);
     forgetChangedContainers(history, allContainers(pod));
     const { actions } = planPod(pod, observed, history, nowMs);

@@ -67,6 +67,18 @@ test('the total time of a mount is reported once, and includes its failed attemp
   expect(first?.total).toBeGreaterThan(failed!.seconds + first!.seconds);
 });
 
+test('the failure of a volume is reported only when the work on the other volumes has ended', async () => {
+  const manager = new VolumeManager(dir);
+  const volumes = [
+    { name: 'missing', configMap: { name: 'absent' } },
+    { name: 'scratch', emptyDir: {} },
+  ];
+  const objects = { configMap: () => undefined };
+  const attempt = manager.setUp({ ...pod, spec: { containers: [], volumes } }, objects as never, {} as never);
+  await expect(attempt).rejects.toThrow('"absent" not found');
+  expect([...manager.readyVolumes(pod.metadata.uid).keys()]).toEqual(['scratch']);
+});
+
 test('writing the same files again changes nothing', async () => {
   const payload = new Map([['a', file('1')]]);
   await writeVolumeFiles(dir, payload, undefined);

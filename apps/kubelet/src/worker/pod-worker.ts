@@ -169,7 +169,6 @@ export class PodWorker implements PodHandle {
 
   /** Called when an object in the pod's volumes has changed, or when an object that the pod waits for was created. */
   refreshVolumes(): void {
-    this.#volumesStale = true;
     this.#hasNewObjects = true;
     this.wake();
   }
@@ -245,7 +244,7 @@ export class PodWorker implements PodHandle {
     if (needsNetwork && parts.network() === undefined) return this.wakeIn(1_000);
     history.lastRuns = findLastRuns(pod, observed, history, parts.now());
     this.#forgetOldEntries(pod, observed);
-    if (this.#hasNewObjects) this.#retryWaitingContainers();
+    if (this.#hasNewObjects) this.#useNewObjects();
     this.#checkDeadline();
     this.#probe(observed);
     const nowMs = parts.now();
@@ -257,9 +256,10 @@ export class PodWorker implements PodHandle {
     if (this.#volumesStale) await this.#refreshContent(pod, observed);
   }
 
-  /** Runs at the start of a sync, because the sync before may have failed with the old objects after the change. */
-  #retryWaitingContainers(): void {
+  /** Runs at the start of a sync, because the previous sync may have used the old objects even after their change. */
+  #useNewObjects(): void {
     this.#hasNewObjects = false;
+    this.#volumesStale = true;
     for (const [name, hold] of Object.entries(this.history.holds)) {
       if (hold.reason === 'CreateContainerConfigError' || hold.reason === 'ContainerCreating')
         delete this.history.holds[name];

@@ -19,7 +19,14 @@ async function setUp(spec: Partial<PodSpec>): Promise<string[]> {
   using root = mkdtempDisposableSync(join(tmpdir(), 'volumes-'));
   const pod = { metadata: { name: 'p', uid: 'u' }, spec: { containers: [], volumes, ...spec } };
   const nothing = { fetch: vi.fn(), watch: vi.fn() };
-  const parts = { volumes: new VolumeManager(root.path), objects: nothing, tokens: nothing, claims: nothing };
+  const certificates = { read: () => new Map() };
+  const parts = {
+    volumes: new VolumeManager(root.path),
+    objects: nothing,
+    tokens: nothing,
+    claims: nothing,
+    certificates,
+  };
   const paths = await setUpVolumes({ pod, parts, history: newPodHistory(0) } as unknown as PodHandle, pod, []);
   return [...paths.keys()];
 }

@@ -17,6 +17,14 @@ export interface CredentialListener {
   warn(reason: string, message: string): void;
 }
 
+interface IssuedCertificate extends KeyAndChain {
+  readonly beginRefreshAtMs: number;
+  readonly notAfterMs: number;
+  renewAtMs: number;
+  /** The reasons of the warnings that the pod has received about this certificate. */
+  readonly reported: Set<string>;
+}
+
 /** Time that a signer has for its first answer before the pod gets a warning. */
 const patienceMs = 5_000;
 const overdueAfterMs = 600_000;
@@ -31,13 +39,12 @@ const minRenewalMs = 60_000;
 export class Credential {
   readonly source: PodCertificateProjection;
   readonly #listener: CredentialListener;
+  readonly #jitterMs = Math.random() * maxJitterMs;
   #earlyUntilMs: number | undefined;
-  #request: { readonly storeKey: string; readonly key: string; readonly abandonAtMs: number } | undefined;
-  #issued: (KeyAndChain & { readonly renewAtMs: number; readonly notAfterMs: number }) | undefined;
+  #request: { readonly storeKey: string; readonly key: string; abandonAtMs: number } | undefined;
+  #issued: IssuedCertificate | undefined;
   #refusal: { readonly state: 'denied' | 'failed'; readonly message: string } | undefined;
   #lastError: Error | undefined;
-  /** The warnings that are still to come unless the certificate is renewed. */
-  #warnings: { readonly atMs: number; readonly reason: string; readonly message: string }[] = [];
 
   constructor(source: PodCertificateProjection, listener: CredentialListener, nowMs: number) {
     this.source = source;
@@ -100,34 +107,50 @@ export class Credential {
 
   /** Reports the warnings that are due. @returns the time of the next change, or Infinity */
   advance(nowMs: number): number {
+    this.#limitWaits(nowMs);
     if (nowMs >= (this.#earlyUntilMs ?? Infinity)) {
       this.#earlyUntilMs = undefined;
       this.#listener.changed();
     }
-    for (const { atMs, reason, message } of this.#warnings) if (atMs <= nowMs) this.#listener.warn(reason, message);
-    this.#warnings = this.#warnings.filter(({ atMs }) => atMs > nowMs);
+    const warnings = this.#issued ? remainingWarnings(this.#issued) : [];
+    for (const { atMs, reason, message } of warnings) {
+      if (atMs > nowMs) continue;
+      this.#issued?.reported.add(reason);
+      this.#listener.warn(reason, message);
+    }
     const times = [
       this.#earlyUntilMs,
       this.#request?.abandonAtMs,
       this.#issued?.renewAtMs,
-      ...this.#warnings.map(({ atMs }) => atMs),
+      ...warnings.map(({ atMs }) => atMs),
     ];
     return Math.min(...times.map((atMs) => atMs ?? Infinity).filter((atMs) => atMs > nowMs));
   }
 
   #accept({ status = {} }: PodCertificateRequest, key: string, nowMs: number): void {
     const { certificateChain = '', beginRefreshAt = '', notAfter = '' } = status;
-    const renewAtMs = Math.max(Date.parse(beginRefreshAt), nowMs + minRenewalMs) + Math.random() * maxJitterMs;
-    const notAfterMs = Date.parse(notAfter);
-    this.#issued = { key, chain: cleanCertificates(certificateChain).join(''), renewAtMs, notAfterMs };
-    this.#warnings = [
-      {
-        atMs: renewAtMs + overdueAfterMs,
-        reason: 'CertificateOverdueForRefresh',
-        message: 'PodCertificate refresh overdue',
-      },
-      { atMs: notAfterMs, reason: 'CertificateExpired', message: 'PodCertificate expired' },
-    ];
+    const beginRefreshAtMs = Date.parse(beginRefreshAt);
+    this.#issued = {
+      key,
+      chain: cleanCertificates(certificateChain).join(''),
+      beginRefreshAtMs,
+      notAfterMs: Date.parse(notAfter),
+      renewAtMs: this.#renewalTimeMs(beginRefreshAtMs, nowMs),
+      reported: new Set(),
+    };
+  }
+
+  #renewalTimeMs(beginRefreshAtMs: number, nowMs: number): number {
+    return Math.max(beginRefreshAtMs, nowMs + minRenewalMs) + this.#jitterMs;
+  }
+
+  /** After the clock was set back, no wait lasts longer than if it began now. */
+  #limitWaits(nowMs: number): void {
+    const request = this.#request;
+    const issued = this.#issued;
+    if (this.#earlyUntilMs !== undefined) this.#earlyUntilMs = Math.min(this.#earlyUntilMs, nowMs + patienceMs);
+    if (request) request.abandonAtMs = Math.min(request.abandonAtMs, nowMs + assumeDeletedMs);
+    if (issued) issued.renewAtMs = Math.min(issued.renewAtMs, this.#renewalTimeMs(issued.beginRefreshAtMs, nowMs));
   }
 
   #refuse(storeKey: string, answer: { type: string; reason?: string; message?: string }): void {
@@ -138,4 +161,13 @@ export class Credential {
     const outcome = state === 'denied' ? 'was denied' : 'failed';
     this.#listener.warn(answer.type, `PodCertificateRequest ${storeKey} ${outcome}, ${reason}, ${message}`);
   }
+}
+
+/** Returns the warnings that are still to come unless the certificate is renewed. */
+function remainingWarnings(issued: IssuedCertificate): { atMs: number; reason: string; message: string }[] {
+  const overdueAtMs = issued.renewAtMs + overdueAfterMs;
+  return [
+    { atMs: overdueAtMs, reason: 'CertificateOverdueForRefresh', message: 'PodCertificate refresh overdue' },
+    { atMs: issued.notAfterMs, reason: 'CertificateExpired', message: 'PodCertificate expired' },
+  ].filter(({ reason }) => !issued.reported.has(reason));
 }

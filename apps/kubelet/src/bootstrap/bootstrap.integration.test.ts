@@ -1,7 +1,7 @@
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createConnection, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -79,11 +79,20 @@ async function allowJoining({ client }: Cluster): Promise<void> {
   });
 }
 
-async function writeBootstrap({ config }: Cluster, servers: readonly string[] = config.servers, tokenInFile = token) {
+async function writeBootstrap(
+  { config }: Pick<Cluster, 'config'>,
+  servers: readonly string[] = config.servers,
+  tokenInFile = token,
+) {
   const ca = Buffer.from(config.ca ?? '').toString('base64');
   const path = join(dir, 'bootstrap.kubeconfig');
   const file = {
-    clusters: [{ name: 'c', cluster: { ...clusterEntryOf(servers), 'certificate-authority-data': ca } }],
+    clusters: [
+      {
+        name: 'c',
+        cluster: { ...clusterEntryOf(servers), 'certificate-authority-data': ca, 'proxy-url': config.proxyUrl },
+      },
+    ],
     users: [{ name: 'u', user: { token: tokenInFile } }],
     contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
     'current-context': 'x',
@@ -120,6 +129,23 @@ test('a new node gets its certificate with a bootstrap token, and uses it again 
   const second = await openClientCredentials(optionsOf(), stop.signal);
   expect(second.config.cert).toBe(first.config.cert);
   expect(await requestsOf(cluster)).toEqual(asked);
+});
+
+test('a new node keeps using the proxy of its bootstrap kubeconfig', async () => {
+  const { hostname, port } = new URL(cluster.config.servers[0]!);
+  await using proxy = createServer().on('connect', (_request, socket) => {
+    socket.write('HTTP/1.1 200 OK\r\n\r\n');
+    const upstream = createConnection(Number(port), hostname).on('error', () => socket.destroy());
+    socket.on('error', () => upstream.destroy());
+    socket.pipe(upstream).pipe(socket);
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  const proxyUrl = `http://me:secret@127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  await writeBootstrap({ config: { ...cluster.config, proxyUrl } });
+  const options = optionsOf({ nodeName: 'behind-proxy' });
+  const { config } = await openClientCredentials(options, stop.signal);
+  expect(config.proxyUrl).toBe(proxyUrl);
+  expect((await stat(options.kubeconfig)).mode & 0o777).toBe(0o600);
 });
 
 test('a certificate is renewed before it expires, and the existing client uses the new one', async () => {

@@ -194,13 +194,17 @@ async function requestNextCertificate(
  * Writes a kubeconfig that refers to the link `kubelet-client-current.pem`, which always points to the newest
  * certificate.
  */
-async function writeKubeconfig(path: string, { servers, ca }: ClientConfig, certificatePath: string): Promise<void> {
+async function writeKubeconfig(
+  path: string,
+  { servers, ca, proxyUrl }: ClientConfig,
+  certificatePath: string,
+): Promise<void> {
   const name = 'default';
   const authority = ca === undefined ? {} : { 'certificate-authority-data': Buffer.from(ca).toString('base64') };
   const file = {
     apiVersion: 'v1',
     kind: 'Config',
-    clusters: [{ name, cluster: { ...clusterEntryOf(servers), ...authority } }],
+    clusters: [{ name, cluster: { ...clusterEntryOf(servers), ...authority, 'proxy-url': proxyUrl } }],
     users: [{ name, user: { 'client-certificate': certificatePath, 'client-key': certificatePath } }],
     contexts: [{ name, context: { cluster: name, user: name } }],
     'current-context': name,

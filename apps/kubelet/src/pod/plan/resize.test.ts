@@ -1,6 +1,7 @@
 import type { Pod, PodSpec } from '@wherry/api';
 import { expect, test } from 'vitest';
 import { SimulatedPod } from '../../testing/simulated-pod.ts';
+import { withReportedResources } from '../state/allocation.ts';
 import { checkResize, compareWaitingResizes, hasFreedResources } from './resize.ts';
 
 test('a resize beyond the whole node is infeasible', () => {
@@ -60,4 +61,11 @@ test('the status of a pod keeps its old limit while the new one cannot be set', 
     resources: sized('64Mi'),
   });
   expect(simulated.wait(1).settle().pod.status?.resources).toEqual(sized('1Mi'));
+});
+
+test('a restart of the kubelet does not grant the spec.resources that a waiting resize has added', () => {
+  const { pod } = new SimulatedPod({ containers: [{ name: 'app', resources: { requests: { cpu: '1' } } }] }).settle();
+  pod.spec.resources = { requests: { cpu: '2' } };
+  expect(withReportedResources(pod).spec.resources).toBeUndefined();
+  expect(withReportedResources({ ...pod, status: {} }).spec.resources).toEqual(pod.spec.resources);
 });

@@ -51,7 +51,9 @@ export function withReportedResources(pod: Pod): Pod {
     if (resources === undefined || allocatedResources === undefined) continue;
     containers.set(name, { limits: resources.limits, requests: allocatedResources });
   }
-  return withAllocation(pod, { pod: ofPod ?? pod.spec.resources, containers });
+  // A resize can add spec.resources. Until they are in force, the status has only allocatedResources.
+  const isReported = ofPod !== undefined || pod.status?.allocatedResources !== undefined;
+  return withAllocation(pod, { pod: isReported ? ofPod : pod.spec.resources, containers });
 }
 
 export type ResizableResource = 'cpu' | 'memory';

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { pods } from '../../resources/index.ts';
 import { container, createErrors, podFixture, podWithContainer } from '../../testing/validation.ts';
+import { validatePodResize } from './subresources.ts';
 
 describe('resource claims of pods', () => {
   const claim = { name: 'gpu', resourceClaimName: 'mine' };
@@ -56,6 +57,17 @@ test('only a sidecar among the init containers can be restarted for a resize', (
   expect(createErrors(pods, podFixture({ initContainers: [init] }))).toEqual([
     `spec.initContainers[0].resizePolicy[0].restartPolicy: Invalid value: "RestartContainer": must not be set to 'RestartContainer' for non-sidecar initContainers`,
   ]);
+});
+
+test('a resize can add spec.resources with cpu and memory, and nothing else', () => {
+  const containers = [{ ...container, resources: { requests: { cpu: '1' } } }];
+  const old = { metadata: { name: 'p' }, spec: { containers } };
+  const adding = (limits: Record<string, string>) =>
+    validatePodResize({ ...old, spec: { containers, resources: { limits } } }, old);
+  expect(adding({ cpu: '2' })).toEqual([]);
+  expect(JSON.stringify(adding({ cpu: '2', 'hugepages-2Mi': '2Mi' }))).toContain(
+    'only cpu and memory resources are mutable',
+  );
 });
 
 test('only huge pages and extended resources need a limit', () => {

@@ -160,9 +160,8 @@ function* validateNoResourceRemoved(
  */
 function withOldCpuAndMemory(spec: PodSpec, old: PodSpec): PodSpec {
   const newSpec = clone(spec);
-  if (old.resources !== undefined) {
-    for (const kind of ['requests', 'limits'] as const) restoreCpuAndMemory(newSpec, kind, old.resources[kind] ?? {});
-  }
+  for (const kind of ['requests', 'limits'] as const) restoreCpuAndMemory(newSpec, kind, old.resources?.[kind] ?? {});
+  if (old.resources === undefined && semanticEqual(newSpec.resources, {})) delete newSpec.resources;
   for (const list of ['containers', 'initContainers'] as const) {
     for (const [index, container] of (newSpec[list] ?? []).entries()) {
       const oldContainer = old[list]?.[index];

@@ -86,6 +86,12 @@ const exceptions: readonly Exception[] = [
     changes: /^status\.\w*ontainerStatuses\.\d+\.user: undefined -> /,
     why: 'the kubelet reports the user of each container, which the released version did not',
   },
+  {
+    objects: isOne('Pod'),
+    changes:
+      /^status\.(allocatedResources: undefined -> |conditions\.\d+\.(reason|message): undefined -> .*[sS]andbox)/,
+    why: 'the kubelet reports the requests of the whole pod, and why a pod has no sandbox',
+  },
   { objects: isOfAddOn, changes: /^(?!metadata\.uid)/, why: 'the add-ons are replaced by those of this version' },
   {
     objects: ({ kind, metadata }) => kind === 'APIService' && metadata.name === 'v1beta1.metrics.k8s.io',

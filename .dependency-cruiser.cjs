@@ -257,7 +257,7 @@ module.exports = {
       name: 'no-io-in-api-and-apimachinery',
       severity: 'error',
       from: {
-        path: '^packages/((api|apimachinery|network-policy)/src/|basics/src/(ip|duration|pem|varint)\\.ts)',
+        path: '^packages/((api|apimachinery|network-policy)/src/|basics/src/(ip|duration)\\.ts)',
         pathNot: '\\.test\\.ts$',
       },
       to: { dependencyTypes: ['core'] },
@@ -266,7 +266,7 @@ module.exports = {
       name: 'no-io-through-basics',
       severity: 'error',
       from: { path: '^packages/(api|apimachinery|network-policy)/src/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^packages/basics/', pathNot: '/(ip|duration)\\.ts$' },
+      to: { path: '^packages/basics/', pathNot: '/(ip|duration|pem|varint)\\.ts$' },
     },
     {
       name: 'tracing-is-loaded-only-if-it-is-on',

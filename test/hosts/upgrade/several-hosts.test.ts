@@ -8,7 +8,12 @@ import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { HttpLoad, WriteLoad } from '../../harness/hosts/load.ts';
 import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { eventually } from '../../harness/wait.ts';
-import { createOwnersOfNewKinds, expectNewKindsToWork, expectOwnersKept, type OwnerOfNewKind } from './new-kinds.ts';
+import {
+  createOwnersOfNewKinds,
+  expectNewKindsToWork,
+  expectOwnersKept,
+  type OwnerOfNewKind,
+} from '../../harness/control-plane/new-kinds.ts';
 import { itKeepsThePromises, type Upgraded } from './promises.ts';
 import { releasedVersion, startWithRetries } from '../../harness/released.ts';
 import { deploy, observe, observeSettled } from './user-cluster.ts';

@@ -7,7 +7,7 @@ import { writeKubeconfig } from '../../harness/control-plane/write-kubeconfig.ts
 import { wherryDaemon } from '../../harness/daemon.ts';
 import { freePort } from '../../harness/free-port.ts';
 import { eventually } from '../../harness/wait.ts';
-import { createOwnersOfNewKinds, expectOwnersKept } from '../../hosts/upgrade/new-kinds.ts';
+import { createOwnersOfNewKinds, expectOwnersKept } from '../../harness/control-plane/new-kinds.ts';
 import { describeReleased, ReleasedFiles } from './released-files.ts';
 
 const timeoutMs = 300_000;

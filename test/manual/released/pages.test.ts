@@ -1,6 +1,7 @@
 // These tests depend on their order: the pages of a version share one cluster.
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { kubernetesVersion } from '@wherry/build-info/kubernetes';
 import { startCluster, type Cluster } from '@wherry/standalone';
 import { afterAll, beforeAll, test } from 'vitest';
 import { kubectl, wherry } from '../../harness/programs.ts';
@@ -92,6 +93,8 @@ describeReleased('commands from the documents of a released version, on a standa
       sections?.includes(section) !== false &&
       !host.test(text + (output?.pattern ?? '')) &&
       text.trim() !== afterDockerKill;
+    // Nodes report the version of Kubernetes, which rises with the releases.
+    files.write(page, readFileSync(files.path(page), 'utf8').replaceAll('v1.36', `v${kubernetesVersion.short}`));
     await runPage(files.path(page), { reader: () => reader, includes });
   });
 });

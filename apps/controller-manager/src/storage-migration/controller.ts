@@ -78,7 +78,7 @@ async function readTarget(
     return { state: 'unreadable', message: 'the apiserver is too old for migrations' };
   const found = resources.find(({ resource }) => resourceName(resource) === migratedResourceOf(migration));
   if (found === undefined) {
-    const { group = '' } = migration.spec.resource;
+    const { group } = migration.spec.resource;
     const failure = failures.find(({ groupVersion }) => splitApiVersion(groupVersion).group === group);
     return failure === undefined ? { state: 'missing' } : { state: 'unreadable', message: failure.message };
   }

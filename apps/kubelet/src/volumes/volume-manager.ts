@@ -153,7 +153,11 @@ export class VolumeManager {
       }
     });
     // After a failure, the next call can come at once. It must not meet the mounts and writes of this one.
-    await Promise.all(attempts).finally(() => Promise.allSettled(attempts));
+    try {
+      await Promise.all(attempts);
+    } finally {
+      await Promise.allSettled(attempts);
+    }
     return new Map([...ready].map(([name, { path }]) => [name, path]));
   }
 

@@ -38,7 +38,10 @@ export function createProxyAgent(proxy: URL, server: URL, tls: TlsIdentity, opti
     return isSecure ? handshake(server, tls, { timeoutMs: agentTimeoutMs, protocols: ['http/1.1'], tunnel }) : tunnel;
   };
   const agent = isSecure ? new HttpsAgent(options) : new HttpAgent(options);
-  agent.createConnection = (_options, callback) => void callbackify(open)(callback!);
+  agent.createConnection = (_options, callback) => {
+    callbackify(open)(callback!);
+    return undefined;
+  };
   return agent;
 }
 

@@ -4,7 +4,7 @@ import type { RestClient } from '@wherry/client';
 import { createCa } from '@wherry/pki';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import { expect } from 'vitest';
-import { eventually } from '../../harness/wait.ts';
+import { eventually } from '../wait.ts';
 
 const namespace = 'default';
 const name = 'while-mixed';

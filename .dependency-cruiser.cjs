@@ -257,7 +257,7 @@ module.exports = {
       name: 'no-io-in-api-and-apimachinery',
       severity: 'error',
       from: {
-        path: '^packages/((api|apimachinery|network-policy)/src/|basics/src/(ip|duration)\\.ts)',
+        path: '^packages/((api|apimachinery|network-policy)/src/|basics/src/(ip|duration|pem|varint)\\.ts)',
         pathNot: '\\.test\\.ts$',
       },
       to: { dependencyTypes: ['core'] },

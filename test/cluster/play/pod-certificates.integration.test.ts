@@ -76,7 +76,8 @@ test('a certificate is renewed with a new key, and outlasts its signer with warn
 
 test('a pod waits for its bundle, follows it, and keeps the file of a deleted one', async () => {
   await using cluster = await startCluster({ programs: true });
-  const [old, next] = [await createCa('old'), await createCa('next')];
+  const old = await createCa('old');
+  const next = await createCa('next');
   await cluster.apply(reader({ clusterTrustBundle: { name: 'roots', path: 'ca' } }, 'ca'));
   await warns(cluster, 'clustertrustbundle.certificates.k8s.io "roots" not found');
   await cluster.apply(bundle(`A comment\n${old.cert.replaceAll('\n', '\r\n')}`));

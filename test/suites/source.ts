@@ -25,10 +25,19 @@ export const sourceSuites: readonly Suite[] = [
     level: 'core',
     minutes: 1,
     files:
-      '{apps/*/{src,page}/**,packages/*/src/**,test/{bench,harness,manual,repository,runner}}/!(*.integration).test.ts',
+      '{apps/*/{src,page}/**,packages/*/src/**,test/{bench,harness,manual,repository,runner}}/!(*.integration|*.heap).test.ts',
     covers: ['**'],
     withoutRoot: true,
     workers: '100%',
+  },
+  // Each file has its own process. A snapshot of a shared worker includes what earlier files left, and takes minutes.
+  {
+    name: 'heap',
+    level: 'core',
+    minutes: 1,
+    files: '{apps,packages}/*/src/**/*.heap.test.ts',
+    covers: ['apps/apiserver', 'packages/store'],
+    withoutRoot: true,
   },
   // These tests mostly wait, so more of them run at once than there are cores.
   {

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import type { ClusterConfiguration } from '../config/cluster-configuration.ts';
 import { familiesOf } from '../config/cluster-ranges.ts';
 import { proxyModeOf } from '../config/proxy-mode.ts';
@@ -81,5 +81,12 @@ export function isOnPath(program: string): boolean {
 
 export function findOnPath(program: string): string | undefined {
   const folders = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`.split(':').filter((folder) => folder !== '');
-  return folders.map((folder) => `${folder}/${program}`).find((path) => existsSync(path));
+  return folders.map((folder) => `${folder}/${program}`).find(isProgram);
+}
+
+/** A program that only root may run counts too, because doctor also runs without root. */
+function isProgram(path: string): boolean {
+  if (!existsSync(path)) return false;
+  const stats = statSync(path);
+  return stats.isFile() && (stats.mode & 0o111) !== 0;
 }

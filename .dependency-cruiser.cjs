@@ -11,6 +11,7 @@ const ladder = {
   'command-line': ['client', 'api', 'apimachinery'],
   kubectl: ['command-line', 'client', 'api', 'apimachinery', 'streaming', 'pki'],
   'api-commands': ['kubectl', 'diagnosis', 'command-line', 'client', 'api', 'apimachinery'],
+  rehearsal: ['diagnosis', 'bundle', 'client', 'api', 'apimachinery'],
   raft: [],
   store: ['raft'],
   pki: [],

@@ -1,0 +1,60 @@
+import { fork } from 'node:child_process';
+import { programPath } from '@wherry/bundle/program-path';
+import type { ClientConfig } from '@wherry/client';
+import type { RehearsalReport } from './report.ts';
+import type { RehearsalRequest } from './request.ts';
+
+export interface ProgramResult {
+  readonly report: RehearsalReport;
+  /** The copy, if the request has `keep`. It runs until the signal aborts. */
+  readonly kept?: { readonly config: ClientConfig; readonly kubeconfig: string } | undefined;
+}
+
+export type ProgramMessage = ProgramResult | { readonly progress: string } | { readonly error: string };
+
+export interface ProgramOptions {
+  readonly signal: AbortSignal;
+  readonly onProgress?: ((text: string) => void) | undefined;
+}
+
+/** The program keeps to the timeout itself, but cannot interrupt every step. */
+const overtimeMs = 30_000;
+
+/**
+ * Plays a request in a process of its own (apps/standalone/src/rehearse), which gets no connection to the real cluster.
+ * @throws {Error} with a message for the user
+ */
+export async function runRehearsal(
+  request: RehearsalRequest,
+  { signal, onProgress }: ProgramOptions,
+): Promise<ProgramResult & { readonly ended: Promise<void> }> {
+  const child = fork(programPath('rehearse'), {
+    execArgv: [],
+    serialization: 'advanced',
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    signal,
+  });
+  const { promise, resolve, reject } = Promise.withResolvers<ProgramResult>();
+  const ended = new Promise<void>((end) => child.once('close', () => end()));
+  child.on('error', reject);
+  child.once('close', (code, by) =>
+    reject(new Error(`the copy has ended unexpectedly (${by ?? `exit code ${code}`})`)),
+  );
+  child.on('message', (message: ProgramMessage) => {
+    if ('progress' in message) onProgress?.(message.progress);
+    else if ('error' in message) reject(new Error(message.error));
+    else resolve(message);
+  });
+  child.send(request);
+  const timer = setTimeout(() => reject(new Error('the copy did not finish in time')), request.timeoutMs + overtimeMs);
+  try {
+    const result = await promise;
+    if (result.kept === undefined) child.kill();
+    return { ...result, ended };
+  } catch (error) {
+    child.kill('SIGKILL');
+    throw error;
+  } finally {
+    clearTimeout(timer);
+  }
+}

@@ -1,0 +1,87 @@
+import type { KubeObject, StoreIdentity } from '@wherry/apimachinery';
+import type { Get } from '@wherry/diagnosis';
+import { definitions, listedKinds, type ListedKind } from './listed-kinds.ts';
+import type { Source } from './request.ts';
+import { withoutValues } from './without-values.ts';
+
+export { manifestWithoutValues } from './without-values.ts';
+
+export interface SourceOptions {
+  /** The namespace to read if the user may not list the pods of all. */
+  readonly namespace: string;
+  /** The current time of the cluster. */
+  readonly nowMs: number;
+  /** The objects that will be applied. They need the managed fields of existing objects, and their definitions. */
+  readonly manifest?: readonly KubeObject[] | undefined;
+}
+
+interface Page {
+  readonly items: KubeObject[] | null;
+  readonly metadata: { readonly continue?: string };
+}
+
+const onlyMetadata = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
+const pageSize = 500;
+const maxObjectsOfKind = 50_000;
+const parallelLists = 4;
+
+/** Lists the objects that a rehearsal needs. @throws {Error} if pods may not be listed, or a request fails */
+export async function readSource(get: Get, { namespace, nowMs, manifest = [] }: SourceOptions): Promise<Source> {
+  const { store } = (await get('/version?store=true')) as { store?: StoreIdentity };
+  const onlyNamespace = await findScope(get, namespace);
+  const applied = new Set(manifest.map(({ kind, metadata }) => `${kind}/${metadata.name}`));
+  const hasOtherKinds = manifest.some(({ apiVersion }) => listedKinds.every((one) => one.apiVersion !== apiVersion));
+  const waiting = [...listedKinds, ...(hasOtherKinds ? [definitions] : [])];
+  const objects: KubeObject[] = [];
+  const forbidden: string[] = [];
+  const listNext = async (): Promise<void> => {
+    for (let listed = waiting.shift(); listed !== undefined; listed = waiting.shift()) {
+      try {
+        for await (const object of listAll(get, listed, onlyNamespace)) {
+          if (!applied.has(`${object.kind}/${object.metadata.name}`)) delete object.metadata.managedFields;
+          objects.push(withoutValues(object));
+        }
+      } catch (error) {
+        if (codeOf(error) === 403 && listed.kind !== 'Pod') forbidden.push(listed.kind);
+        // An older server lacks some kinds.
+        else if (codeOf(error) !== 404) {
+          waiting.length = 0;
+          throw new Error(`cannot list ${listed.plural}: ${(error as Error).message}`, { cause: error });
+        }
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: parallelLists }, listNext));
+  return { nowMs, objects, forbidden: forbidden.toSorted(), onlyNamespace, storeMembers: store?.members };
+}
+
+/** Returns the namespace, unless the user may list all pods. */
+async function findScope(get: Get, namespace: string): Promise<string | undefined> {
+  try {
+    await get('/api/v1/pods?limit=1', onlyMetadata);
+    return undefined;
+  } catch (error) {
+    if (codeOf(error) !== 403) throw error;
+    return namespace;
+  }
+}
+
+async function* listAll(get: Get, listed: ListedKind, namespace: string | undefined): AsyncIterable<KubeObject> {
+  const { apiVersion, kind, plural, isNamespaced } = listed;
+  const scope = isNamespaced && namespace !== undefined ? `/namespaces/${encodeURIComponent(namespace)}` : '';
+  const path = `/${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}${scope}/${plural}`;
+  const query = new URLSearchParams({ limit: String(pageSize) });
+  if (kind === 'Event') query.set('fieldSelector', 'type=Warning');
+  for (let count = 0; count < maxObjectsOfKind; count += pageSize) {
+    const page = (await get(`${path}?${query.toString()}`, kind === 'Secret' ? onlyMetadata : undefined)) as Page;
+    for (const item of page.items ?? []) yield { ...item, apiVersion, kind };
+    if (!page.metadata.continue) return;
+    query.set('continue', page.metadata.continue);
+  }
+  // Events only improve the causes of earlier problems.
+  if (kind !== 'Event') throw new Error(`a copy holds at most ${maxObjectsOfKind} objects of a kind`);
+}
+
+function codeOf(error: unknown): unknown {
+  return (error as { code?: unknown }).code;
+}

@@ -12,7 +12,7 @@ export { isTimeZone, nextCronTime, parseCronSchedule } from './cron.ts';
 export { localPath } from './local-path.ts';
 export { imageBuildCommand, ownImageName } from './own-images.ts';
 export { podLimits, podRequests } from './pod-requests.ts';
-export { findUntoleratedTaint, matchesNodeAffinity } from './scheduling.ts';
+export { findUntoleratedTaint, matchesNodeAffinity, toleratesTaint } from './scheduling.ts';
 export { nfsFailureOf, sharedVolumes } from './shared-volumes.ts';
 export { lastBackupOf } from './volume-backup.ts';
 export {
@@ -24,4 +24,4 @@ export {
   withoutUnusedVolumes,
 } from './volume-binding.ts';
 export { isHeldByMove, replacementOf, replacementRecordName, staleNodesOf, volumeMoveOf } from './volume-move.ts';
-export { isNodeOutOfService } from './volume-nodes.ts';
+export { isNodeOutOfService, nodeReachesVolume } from './volume-nodes.ts';

@@ -15,10 +15,7 @@ export interface LocalClaim {
 /** The claim of an ephemeral volume does not count, because it ends with its pod and cannot move. */
 export function localClaimOf(view: ClusterView, claim: PersistentVolumeClaim): LocalClaim | undefined {
   if (claim.metadata.ownerReferences?.some(({ kind }) => kind === 'Pod')) return undefined;
-  const volumes = view.once(
-    'volumes by name',
-    () => new Map(view.snapshot.volumes?.map((one) => [one.metadata.name, one])),
-  );
+  const volumes = volumesByName(view);
   const { volumeName = '' } = claim.spec;
   const record = volumes.get(replacementRecordName(volumeName));
   const volume = volumes.get(volumeName) ?? (record && replacementOf(record));
@@ -27,6 +24,10 @@ export function localClaimOf(view: ClusterView, claim: PersistentVolumeClaim): L
   const nodeName = annotations[volumeAnnotations.selectedNode];
   if (annotations[volumeAnnotations.provisionedBy] !== localPath.provisioner || !nodeName) return undefined;
   return { claim, volume, nodeName, isBeingReplaced: !volumes.has(volumeName) };
+}
+
+export function volumesByName(view: ClusterView): ReadonlyMap<string, PersistentVolume> {
+  return view.once('volumes by name', () => new Map(view.snapshot.volumes?.map((one) => [one.metadata.name, one])));
 }
 
 export function localClaimsOf(view: ClusterView, pod: Pod): LocalClaim[] {

@@ -25,17 +25,19 @@ export function nodeAffinityCommands(view: ClusterView, pod: Pod): string {
   correct(corrected.spec);
   if (nodes.some((node) => matchesNodeAffinity(corrected, node)))
     return patchPodsCommands(top, 'correct nodeAffinity', correct);
-  const prefer = patchPodsCommands(top, 'correct nodeAffinity', ({ affinity }) => {
-    const rule = affinity?.nodeAffinity;
-    const terms = rule?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
-    if (rule === undefined || terms === undefined) return;
-    rule.preferredDuringSchedulingIgnoredDuringExecution ??= [];
-    rule.preferredDuringSchedulingIgnoredDuringExecution.push(
-      ...terms.map((preference) => ({ weight: 100, preference })),
-    );
-    delete rule.requiredDuringSchedulingIgnoredDuringExecution;
-  });
+  const prefer = patchPodsCommands(top, 'correct nodeAffinity', preferNodeAffinity);
   return `${note('Add or label a suitable node. If the pods may also run on other nodes:')}\n${prefer}`;
+}
+
+export function preferNodeAffinity({ affinity }: PodSpec): void {
+  const rule = affinity?.nodeAffinity;
+  const terms = rule?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  if (rule === undefined || terms === undefined) return;
+  rule.preferredDuringSchedulingIgnoredDuringExecution ??= [];
+  rule.preferredDuringSchedulingIgnoredDuringExecution.push(
+    ...terms.map((preference) => ({ weight: 100, preference })),
+  );
+  delete rule.requiredDuringSchedulingIgnoredDuringExecution;
 }
 
 /** Points an affinity to pods with similar labels, or to the namespace in which its pods are. */
@@ -70,17 +72,19 @@ export function antiAffinityCommands(view: ClusterView, pod: Pod): string {
     const scale = fewerReplicasCommands(view, top);
     if (scale !== undefined) return scale;
   }
-  const prefer = patchPodsCommands(owner, 'make the anti-affinity preferred instead of required', ({ affinity }) => {
-    const rule = affinity?.podAntiAffinity;
-    const terms = rule?.requiredDuringSchedulingIgnoredDuringExecution;
-    if (rule === undefined || terms === undefined) return;
-    rule.preferredDuringSchedulingIgnoredDuringExecution ??= [];
-    rule.preferredDuringSchedulingIgnoredDuringExecution.push(
-      ...terms.map((podAffinityTerm) => ({ weight: 100, podAffinityTerm })),
-    );
-    delete rule.requiredDuringSchedulingIgnoredDuringExecution;
-  });
+  const prefer = patchPodsCommands(owner, 'make the anti-affinity preferred instead of required', preferAntiAffinity);
   return `${note('Add a node. If the pods may run together instead:')}\n${prefer}`;
+}
+
+export function preferAntiAffinity({ affinity }: PodSpec): void {
+  const rule = affinity?.podAntiAffinity;
+  const terms = rule?.requiredDuringSchedulingIgnoredDuringExecution;
+  if (rule === undefined || terms === undefined) return;
+  rule.preferredDuringSchedulingIgnoredDuringExecution ??= [];
+  rule.preferredDuringSchedulingIgnoredDuringExecution.push(
+    ...terms.map((podAffinityTerm) => ({ weight: 100, podAffinityTerm })),
+  );
+  delete rule.requiredDuringSchedulingIgnoredDuringExecution;
 }
 
 /** Whether the anti-affinity of a pod on a node selects another pod. */

@@ -75,17 +75,24 @@ export function explainManifest(incident: Incident): OutageExplanation {
 }
 
 /** Explains a Service that the manifest separates from its pods. */
-export function explainSelector({ action, object, before, after, finding }: Incident): OutageExplanation | undefined {
+export function explainSelector({
+  action,
+  object,
+  before,
+  after,
+  finding,
+  pods,
+}: Incident): OutageExplanation | undefined {
   if (action !== 'apply') return undefined;
   const prevention = inManifest('make the selector of the Service match the labels of the pods');
   if (finding?.reason === 'SelectorMatchesNothing') return { reason: finding.reason, cause: finding.cause, prevention };
   const [old, wanted] = [before, after].map((view) =>
-    formatLabels(view.get('Service', object.name, object.namespace)?.spec.selector ?? {}),
+    formatLabels(view.get('Service', object.name, object.namespace)?.spec.selector),
   );
-  if (!old || old === wanted) return undefined;
+  if (pods.length === 0 || old === wanted) return undefined;
   return {
     reason: 'SelectorChanged',
-    cause: `The manifest changes its selector from ${old} to ${wanted || 'none'}.`,
+    cause: `The manifest changes its selector from ${old} to ${wanted}.`,
     prevention: inManifest('keep the old selector until enough pods with the new labels are ready'),
   };
 }

@@ -1,7 +1,7 @@
 // Explains why the successor of a pod does not start on one of the remaining nodes.
 import type { PodSpec } from '@wherry/api';
 import { matchesNodeAffinity } from '@wherry/api/pod-logic';
-import { formatLabels, matchesEqualitySelector } from '@wherry/apimachinery';
+import { formatLabels, matchesLabelSelector } from '@wherry/apimachinery';
 import { excludeNodes, type Exclusion } from '../checks/node-rules.ts';
 import { formatRef, type Finding } from '../finding.ts';
 import { note, onlyIf } from '../repairs/commands.ts';
@@ -25,7 +25,7 @@ export function explainPin(incident: WorkloadIncident): OutageExplanation | unde
   const others = remaining.list('Node');
   if (others.some((node) => matchesNodeAffinity(pod, node))) return undefined;
   const { nodeSelector = {} } = pod.spec;
-  if (others.some(({ metadata }) => matchesEqualitySelector(nodeSelector, metadata.labels)))
+  if (others.some(({ metadata }) => matchesLabelSelector({ matchLabels: nodeSelector }, metadata.labels)))
     return {
       reason: 'NodeAffinity',
       cause: `Its node affinity allows only ${place}.`,

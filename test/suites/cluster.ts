@@ -194,6 +194,15 @@ export const clusterSuites: readonly Suite[] = [
     programs: ['kube-apiserver'],
   },
   {
+    name: 'rehearse',
+    level: 'all',
+    minutes: 6,
+    files: 'test/cluster/rehearse/!(*.integration).test.ts',
+    covers: ['{apps/standalone/src,apps/wherry/src/commands}/rehearse', 'packages/{rehearsal,diagnosis/src/outages}'],
+    withoutRoot: true,
+    programs: ['kubectl-1.36'],
+  },
+  {
     name: 'monitoring',
     level: 'all',
     minutes: 2,

@@ -173,7 +173,7 @@ function cacheOf(resource: Resource, hub: CacheHub, caches: Map<string, WatchCac
   return cache;
 }
 
-function storageOf(resource: Resource): { name: string; kind: string; apiVersion: string } {
+export function storageOf(resource: Resource): { name: string; kind: string; apiVersion: string } {
   if (resource.kind === 'Event') return eventStorage;
   const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
   return { name, kind: resource.kind, apiVersion: apiVersionOf(resource) };

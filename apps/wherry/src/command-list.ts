@@ -146,6 +146,11 @@ export const clusterCommands: readonly CommandEntry[] = [
   },
   ...explainCommands,
   {
+    name: 'rehearse',
+    summary: 'Show what a lost node, a drain or a manifest would do, on a simulated copy of the cluster',
+    load: async () => (await import('./commands/rehearse/rehearse-command.ts')).rehearseCommand,
+  },
+  {
     name: 'check-operator',
     summary: 'Find bugs in an operator by running it with crashes, lost answers and late events',
     load: async () => (await import('./commands/launch/check-operator-command.ts')).checkOperatorCommand,

@@ -21,6 +21,7 @@ const sharedPrograms = [
   'envtest',
   'maintain-if-due',
   'play',
+  'rehearse',
   'supervise',
   'compose',
 ] as const;

@@ -23,6 +23,7 @@ const mainFiles: Readonly<Record<string, string>> = {
   envtest: 'standalone/src/envtest/main.ts',
   'maintain-if-due': 'wherry/src/maintain-if-due.ts',
   play: 'standalone/src/play/main.ts',
+  rehearse: 'standalone/src/rehearse/main.ts',
   supervise: 'wherry/src/supervise.ts',
 };
 

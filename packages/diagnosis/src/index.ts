@@ -1,5 +1,13 @@
 export { diagnose, examine, findingsAbout, findingsInNamespace, type Report } from './diagnose.ts';
-export { confidenceMeanings, formatRef, type AffectedObject, type Finding, type ObjectRef } from './finding.ts';
+export {
+  confidenceMeanings,
+  formatRef,
+  keyOf,
+  refOf,
+  type AffectedObject,
+  type Finding,
+  type ObjectRef,
+} from './finding.ts';
 export { gatewayGroup, gatewaysOf, servicesOf, type Route } from './gateway-api.ts';
 export { mergeFindings } from './merge-findings.ts';
 export { describeNotExamined } from './not-examined.ts';
@@ -10,5 +18,6 @@ export type { AccessQuestion } from './repairs/grant-access.ts';
 export { explainConnection, parseServiceAddress, type ConnectionQuestion } from './questions/connection.ts';
 export { readSnapshot, type Get, type ReadOptions } from './read-snapshot.ts';
 export type { Reason } from './reasons.ts';
-export type { CertificateFacts, Snapshot } from './snapshot.ts';
+export { listKey, type CertificateFacts, type Snapshot } from './snapshot.ts';
 export { withUniqueKind } from './kinds.ts';
+export { countOf, listNames, suggestion, titleOf } from './wording.ts';

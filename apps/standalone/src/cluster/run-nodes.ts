@@ -8,6 +8,7 @@ import type { NodeServer } from '../add-ons/node-server.ts';
 import type { Families } from '../nodes/families.ts';
 import { SimulatedNodes } from '../nodes/simulated-nodes.ts';
 import type { Programs } from '../programs/programs.ts';
+import type { NodePreset } from '../runtime/presets.ts';
 import type { ClusterOptions, NodeOptions } from './options.ts';
 
 interface NodesContext {
@@ -16,6 +17,7 @@ interface NodesContext {
   readonly clock: Clock;
   readonly server: Apiserver;
   readonly nodeServer: NodeServer | undefined;
+  readonly preset: NodePreset | undefined;
 }
 
 export const lostAfterMs = 40_000;
@@ -42,7 +44,7 @@ export async function openPrograms(options: ClusterOptions, context: NodesContex
 /** Starts the simulation, which has no nodes yet. */
 export function runNodes(
   options: ClusterOptions,
-  { client, log, clock, nodeServer }: NodesContext,
+  { client, log, clock, nodeServer, preset }: NodesContext,
   programs: Programs | undefined,
   components: { run(name: string, work: (signal: AbortSignal) => Promise<void>): void },
 ): SimulatedNodes {
@@ -51,7 +53,8 @@ export function runNodes(
     behaviour: pods,
     families: familiesOf(options),
     firstBackOffMs,
-    isRealistic: options.realistic,
+    isRealistic: options.realistic || preset !== undefined,
+    preset,
     runtime: programs,
     heartbeatMs: lostMs / 4,
     leaseDurationSeconds: Math.max(1, Math.round(lostMs / 1000)),

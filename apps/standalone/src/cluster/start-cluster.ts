@@ -18,6 +18,7 @@ import { waitFor, type AbsenceCondition, type WaitCondition, type WaitOptions } 
 import { advertisedAddress, isSimulatedAddress } from '../nodes/simulated-addresses.ts';
 import { MemoryNetwork } from '../memory-network.ts';
 import type { SimulatedNodes } from '../nodes/simulated-nodes.ts';
+import type { NodePreset } from '../runtime/presets.ts';
 import { SimulatedClock, type ClusterClock } from '../time/cluster-clock.ts';
 import { createClusterIdleWaiter } from '../time/cluster-idle-waiter.ts';
 import { createAccess } from './access.ts';
@@ -85,7 +86,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   return startClusterWith(programs ? { ...options, programs, realistic: true } : options);
 }
 
-/** The parts that envtest and the playground provide. */
+/** The parts that envtest, the playground and a rehearsal provide. */
 interface ClusterParts {
   readonly credentials?: ClusterCredentials;
   /**
@@ -96,6 +97,10 @@ interface ClusterParts {
   /** The store to open, in place of the one in the data folder. */
   readonly storeOptions?: OpenStoreOptions;
   readonly clock?: SimulatedClock;
+  /** Nodes with this preset check the configuration of pods and write events, but have no add-ons. */
+  readonly nodePreset?: NodePreset;
+  /** Ends an advance of the clock, which then has no time limit of its own. */
+  readonly signal?: AbortSignal;
 }
 
 export async function startClusterWith(options: ClusterOptions, parts: ClusterParts = {}): Promise<Cluster> {
@@ -122,7 +127,7 @@ export async function startClusterWith(options: ClusterOptions, parts: ClusterPa
   const clients = { nodes: clientOf('nodes'), scheduler: clientOf('scheduler'), controllers: clientOf('controllers') };
   const autoscalerClient = options.verticalAutoscaler ? clientOf('vertical-autoscaler') : undefined;
 
-  const nodesContext = { client: clients.nodes, log, clock, server, nodeServer };
+  const nodesContext = { client: clients.nodes, log, clock, server, nodeServer, preset: parts.nodePreset };
   // The programs end after the nodes, which would start new ones.
   const programs = resources.use(await openPrograms(options, nodesContext));
   const components = resources.use(new RunningComponents(log));
@@ -142,7 +147,7 @@ export async function startClusterWith(options: ClusterOptions, parts: ClusterPa
     await startAutoscaler(options, components, { admin: client, client: autoscalerClient, credentials, clock, log });
   }
   const watching = [...Object.values(clients), autoscalerClient].filter((one) => one !== undefined);
-  connectClock(clock, { server, storage, nodes, componentClients: watching, startingComponents });
+  connectClock(clock, { server, storage, nodes, componentClients: watching, startingComponents }, parts.signal);
   resources.defer(() => faults.close());
 
   const activeResources = resources.move();
@@ -232,7 +237,7 @@ interface ClockContext {
 }
 
 /** Lets the clock wait for all work of the cluster whenever it advances. */
-function connectClock(clock: SimulatedClock, context: ClockContext): void {
+function connectClock(clock: SimulatedClock, context: ClockContext, signal: AbortSignal | undefined): void {
   const { server, storage, nodes, componentClients, startingComponents } = context;
   // A response on the connection that carries a component's watches arrives after all earlier watch events.
   const receiveEvents = (): Promise<unknown> =>
@@ -244,7 +249,12 @@ function connectClock(clock: SimulatedClock, context: ClockContext): void {
     return clock.workers.values().every(({ isIdle }) => isIdle) ? undefined : 'a work queue is not empty';
   };
   clock.connect({
-    waitUntilIdle: createClusterIdleWaiter({ isBusy, receiveEvents, revision: () => storage.currentRevision() }),
+    waitUntilIdle: createClusterIdleWaiter({
+      isBusy,
+      receiveEvents,
+      revision: () => storage.currentRevision(),
+      signal,
+    }),
     isSteady: () => nodes.isSteady,
   });
 }

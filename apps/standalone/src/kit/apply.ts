@@ -20,7 +20,7 @@ interface ResourceList {
   readonly resources: readonly { readonly name: string; readonly kind: string; readonly namespaced: boolean }[];
 }
 
-const fieldManager = 'wherry-apply';
+export const applyFieldManager = 'wherry-apply';
 
 /**
  * Creates or updates the objects of YAML and JSON files, of folders, or of the caller, with server-side apply.
@@ -65,7 +65,7 @@ async function applyObject(client: RestClient, object: ManifestObject, options: 
   const resource = await findResource(client, object, signal);
   const { name, generateName } = object.metadata ?? {};
   const namespace = object.metadata?.namespace || (options.namespace ?? 'default');
-  const write = { namespace, fieldManager, fieldValidation: 'Strict', signal } as const;
+  const write = { namespace, fieldManager: applyFieldManager, fieldValidation: 'Strict', signal } as const;
   if (!name) {
     if (!generateName) throw new Error('metadata.name or metadata.generateName is required');
     return client.resource(resource).create(object as KubeObject, write);

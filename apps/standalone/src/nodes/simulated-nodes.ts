@@ -66,6 +66,12 @@ export class SimulatedNodes {
     return { pods: simulation.#pods, nodes: simulation.#nodeObjects, isRunning };
   }
 
+  /** Takes the place of the kubelet of an existing Node, and leaves the object unchanged. It is static like `stateOf`. */
+  static adopt(simulation: SimulatedNodes, stored: Node, isRunning: boolean): void {
+    const { node } = simulation.#register(stored.metadata.name);
+    if (isRunning) simulation.#startNode(node, stored);
+  }
+
   /** Runs the simulation until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const logError = (what: string) => (key: string, error: unknown) => this.#log.warn({ key, err: error }, what);
@@ -138,15 +144,20 @@ export class SimulatedNodes {
     return node;
   }
 
-  async #add(name: string, shape: NodeShape): Promise<void> {
+  #register(name: string): { node: SimulatedNode; podCidr: string } {
     if (this.#nodes.has(name)) throw new Error(`a simulated node is called ${JSON.stringify(name)} already`);
     if (this.#index >= maxNodes) throw new Error(`a cluster can have at most ${maxNodes} simulated nodes`);
     const { ip, podCidr } = nodeAddressesOf(this.#index++);
     const families = this.#families;
     const node: SimulatedNode = { name, ip, families, addresses: new PodAddresses(podCidr), running: false };
     this.#nodes.set(name, node);
+    return { node, podCidr };
+  }
+
+  async #add(name: string, shape: NodeShape): Promise<void> {
+    const { node, podCidr } = this.#register(name);
     try {
-      const facts = { ip, podCidr, families, runsPrograms: this.#runsPrograms };
+      const facts = { ip: node.ip, podCidr, families: node.families, runsPrograms: this.#runsPrograms };
       this.#startNode(node, await this.#create(newNodeObject(name, facts, shape, formatTime(this.#clock.epochMs()))));
     } catch (error) {
       this.#nodes.delete(name);

@@ -47,6 +47,8 @@ export interface PodSettings {
   readonly isRealistic?: boolean | undefined;
   /** Runs the programs of the pods. It needs `isRealistic`. */
   readonly runtime?: Runtime | undefined;
+  /** Replaces the preset that follows from the other settings. */
+  readonly preset?: NodePreset | undefined;
 }
 
 export interface NodeLookup {
@@ -242,7 +244,7 @@ export class SimulatedPods {
       ip: node.ip,
       families: node.families,
       firstBackOffMs: this.#settings.firstBackOffMs,
-      preset: presetOf(this.#settings),
+      preset: this.#settings.preset ?? presetOf(this.#settings),
       objects: realism && {
         configMap: (name) => realism.configMaps.store.get(`${namespace}/${name}`),
         secret: (name) => realism.secrets.store.get(`${namespace}/${name}`),

@@ -40,9 +40,20 @@ export class SimulatedClock implements ClusterClock {
   #offsetMs: number;
   #cluster: ClusterActivity | undefined;
   #isAdvancing = false;
+  #frozenAtMs: number | undefined;
 
   constructor(aheadMs = 0) {
     this.#offsetMs = aheadMs;
+  }
+
+  /**
+   * Returns a clock that moves only in `advance`, so that measured times do not depend on the speed of the machine. It
+   * never stops for a periodic check. Those that are due run whenever it stops for another reason.
+   */
+  static frozenAt(epochMs: number): SimulatedClock {
+    const clock = new SimulatedClock();
+    clock.#frozenAtMs = epochMs;
+    return clock;
   }
 
   /** The time by which this clock is ahead of the system's. */
@@ -51,10 +62,10 @@ export class SimulatedClock implements ClusterClock {
   }
 
   epochMs(): number {
-    return Date.now() + this.#offsetMs;
+    return (this.#frozenAtMs ?? Date.now()) + this.#offsetMs;
   }
   monotonicMs(): number {
-    return performance.now() + this.#offsetMs;
+    return (this.#frozenAtMs ?? performance.now()) + this.#offsetMs;
   }
   now(): Date {
     return new Date(this.epochMs());
@@ -99,7 +110,7 @@ export class SimulatedClock implements ClusterClock {
     try {
       await waitUntilIdle();
       for (let isOver = false; !isOver; ) {
-        const next = this.#nextTimerMs(endMs, isSteady());
+        const next = this.#nextTimerMs(endMs, this.#frozenAtMs !== undefined || isSteady());
         isOver = next === undefined;
         // Rounded up to whole milliseconds, because timestamps have no fractions.
         this.#offsetMs += Math.max(0, Math.ceil((next ?? endMs) - this.monotonicMs()));
@@ -142,6 +153,7 @@ export class SimulatedClock implements ClusterClock {
   }
 
   #startTimer(entry: ClusterTimer): void {
+    if (this.#frozenAtMs !== undefined) return;
     clearTimeout(entry.timer);
     const delayMs = Math.max(0, entry.atMs - this.monotonicMs());
     entry.timer = setTimeout(

@@ -7,6 +7,8 @@ export interface ClusterIdleWaiterOptions {
   revision(): Promise<number>;
   /** Waits until all components have received all watch events so far. */
   receiveEvents(): Promise<unknown>;
+  /** Ends each wait, in place of the time limit. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -25,32 +27,37 @@ export function createClusterIdleWaiter({
   isBusy,
   revision,
   receiveEvents,
+  signal,
 }: ClusterIdleWaiterOptions): () => Promise<void> {
   let lastRevision = -1;
   return async () => {
     const endMs = performance.now() + timeoutMs;
+    const checkLimit = (why: string): void => {
+      signal?.throwIfAborted();
+      if (signal === undefined && performance.now() > endMs)
+        throw new Error(`the cluster is not idle after ${timeoutMs / 1000} s: ${why}`);
+    };
     for (;;) {
-      await waitWithoutWork(isBusy, endMs);
+      await waitWithoutWork(isBusy, checkLimit);
       const current = await revision();
       if (current === lastRevision) return;
-      if (performance.now() > endMs) throw notIdleError('objects are still being written');
+      checkLimit('objects are still being written');
       await receiveEvents();
       lastRevision = current;
     }
   };
 }
 
-async function waitWithoutWork(isBusy: ClusterIdleWaiterOptions['isBusy'], endMs: number): Promise<void> {
+async function waitWithoutWork(
+  isBusy: ClusterIdleWaiterOptions['isBusy'],
+  checkLimit: (why: string) => void,
+): Promise<void> {
   for (let turns = 0, idleTurns = 0; idleTurns < requiredIdleTurns; turns++) {
     // The work happens in this process, so waiting for an event loop turn is enough at first and faster than a timer.
     if (turns < maxFastTurns || idleTurns > 0) await nextTurn();
     else await sleep(1);
     const busy = isBusy();
     idleTurns = busy === undefined ? idleTurns + 1 : 0;
-    if (busy !== undefined && performance.now() > endMs) throw notIdleError(busy);
+    if (busy !== undefined) checkLimit(busy);
   }
-}
-
-function notIdleError(why: string): Error {
-  return new Error(`the cluster is not idle after ${timeoutMs / 1000} s: ${why}`);
 }

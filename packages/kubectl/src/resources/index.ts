@@ -3,3 +3,4 @@ export { type ApiResource, findApiResource, qualifiedName, resourcePath, singula
 export { getObjectIfExists, getObject, listObjects, type ResourceInfo } from './read-objects.ts';
 export { resolveTargets, requireResourceTypes } from './select.ts';
 export type { Unstructured } from './unstructured.ts';
+export { readManifests } from './manifests.ts';

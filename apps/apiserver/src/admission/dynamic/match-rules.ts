@@ -35,19 +35,23 @@ export function matchRules(
   matchPolicy = 'Equivalent',
 ): Served | undefined {
   const { served } = request;
-  if (rules.some((rule) => matches(rule, request, served))) return served;
+  if (rules.some((rule) => matchesRule(rule, request, served))) return served;
   if (matchPolicy !== 'Equivalent') return undefined;
   // Equivalent resources have the same stored objects, but another version or group.
   const equivalents = registry.served.equivalentsOf(served);
   // The first rule that matches an equivalent resource determines the version.
   for (const rule of equivalents.length === 0 ? [] : rules) {
-    const found = equivalents.find((other) => matches(rule, request, other));
+    const found = equivalents.find((other) => matchesRule(rule, request, other));
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
-function matches(rule: NamedRuleWithOperations, request: AdmissionRequest, { resource }: Served): boolean {
+export function matchesRule(
+  rule: NamedRuleWithOperations,
+  request: Pick<AdmissionRequest, 'operation' | 'subresource' | 'name'>,
+  { resource }: Pick<Served, 'resource'>,
+): boolean {
   const { operations, apiGroups, apiVersions, resources = [], resourceNames = [], scope = '*' } = rule;
   return (
     has(operations, request.operation) &&

@@ -261,6 +261,14 @@ export function dropTypeDependentFields(service: Service, before: Service): void
   }
 }
 
+/** Returns the writes that record the node ports of an existing Service. */
+export function nodePortRecords(service: Service): SideEffects['operations'] {
+  const effects = noSideEffects();
+  for (const port of new Set([...nodePortsOf(service), healthCheckPortOf(service)]))
+    if (port !== undefined) take(portsPrefix + port, service, effects);
+  return effects.operations;
+}
+
 function portsByNumber({ spec }: Service): Map<number, ServicePort[]> {
   return Map.groupBy(spec.ports ?? [], ({ port }) => port);
 }

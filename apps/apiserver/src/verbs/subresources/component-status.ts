@@ -14,9 +14,9 @@ type Probe = (registry: Registry) => Promise<{ ok: boolean; message: string }>;
 
 const timeoutMs = 1_000;
 const probes: ReadonlyMap<string, Probe> = new Map<string, Probe>([
-  ['controller-manager', () => probe('https://127.0.0.1:10257/healthz')],
+  ['controller-manager', (registry) => probe(registry, 'https://127.0.0.1:10257/healthz')],
   ['etcd-0', probeStore],
-  ['scheduler', () => probe('https://127.0.0.1:10259/healthz')],
+  ['scheduler', (registry) => probe(registry, 'https://127.0.0.1:10259/healthz')],
 ]);
 
 /** GET componentstatuses: checks the store and the daemons on this host, like upstream's deprecated API. */
@@ -62,7 +62,8 @@ async function probeStore({ hub }: Registry): Promise<{ ok: boolean; message: st
  * Requests the health check of a component. Certificates are not verified, because the daemons sign their own. The
  * request contains no secrets, and its response is only displayed.
  */
-function probe(url: string): Promise<{ ok: boolean; message: string }> {
+async function probe({ isSimulatedAddress }: Registry, url: string): Promise<{ ok: boolean; message: string }> {
+  if (isSimulatedAddress?.(new URL(url).hostname)) return { ok: false, message: 'a simulated component has no port' };
   return new Promise((resolve) => {
     const sent = request(url, { rejectUnauthorized: false, timeout: timeoutMs, agent: false }, (response) => {
       response.resume();

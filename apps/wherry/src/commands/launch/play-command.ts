@@ -2,8 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { shellWord } from '@wherry/basics';
-import { programPath, userFacingCommand } from '@wherry/bundle/program-path';
+import { programPath } from '@wherry/bundle/program-path';
 import type { ClientConfig } from '@wherry/client';
 import {
   array,
@@ -16,6 +15,7 @@ import {
   type CommandSpec,
   type Invocation,
 } from '@wherry/command-line';
+import { describeAccess } from './describe-access.ts';
 import { openBrowser, startDashboard } from './start-dashboard.ts';
 
 const maxNodes = 5_000;
@@ -147,15 +147,6 @@ function readyText(nodes: number, { kubeconfig, runsPrograms }: RunningCluster, 
   const pods = runsPrograms
     ? 'Its pods run shell scripts, but no real programs.\nNodePorts are open on 127.0.0.1. Only pods can reach the addresses of nodes, Services and pods.'
     : 'No programs run in its pods. With --programs, they run shell scripts.';
-  const isWindows = process.platform === 'win32';
-  const path = isWindows ? `'${kubeconfig.replaceAll("'", "''")}'` : shellWord(kubeconfig);
   return `The cluster is ready, with ${nodes} simulated ${nodes === 1 ? 'node' : 'nodes'}. ${pods}
-The dashboard is at ${dashboard}
-
-To use the cluster in another terminal, with this command or with kubectl:
-  ${isWindows ? `$env:KUBECONFIG = ${path}` : `export KUBECONFIG=${path}`}
-  ${userFacingCommand()} get nodes
-
-Press Ctrl+C to stop it.
-`;
+${describeAccess(kubeconfig, dashboard)}`;
 }

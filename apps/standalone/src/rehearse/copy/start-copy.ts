@@ -1,0 +1,134 @@
+import { isNodeReady, nodes } from '@wherry/api';
+import type { KubeObject } from '@wherry/apimachinery';
+import { storedFormOf } from '@wherry/apiserver';
+import { defaultLimits, openMemoryStore, type Operation, type Storage } from '@wherry/store';
+import type { ClusterOptions } from '../../cluster/options.ts';
+import { startClusterWith, type Cluster } from '../../cluster/start-cluster.ts';
+import { SimulatedNodes } from '../../nodes/simulated-nodes.ts';
+import { presets } from '../../runtime/presets.ts';
+import { SimulatedClock } from '../../time/cluster-clock.ts';
+import { builtInResourceOf } from './decode-source.ts';
+import { Objects } from './objects.ts';
+import type { Original } from './original.ts';
+import { selectObjects } from './select-objects.ts';
+
+/** The contents of a store, from which any number of copies can start. */
+export interface CopyState {
+  readonly nowMs: number;
+  readonly values: ReadonlyMap<string, Uint8Array>;
+}
+
+export interface Copy extends AsyncDisposable {
+  readonly cluster: Cluster;
+  save(): Promise<CopyState>;
+}
+
+/** The controllers that replace pods, or that new pods need. The others would act on time alone, or on missing parts. */
+const playingControllers = [
+  'node-lifecycle',
+  'taint-eviction',
+  'pod-garbage-collector',
+  'replicaset',
+  'replicationcontroller',
+  'deployment',
+  'statefulset',
+  'daemonset',
+  'job',
+  'add-on-redundancy',
+  'disruption',
+  'endpointslice',
+  'serviceaccount',
+  'root-ca-certificate-publisher',
+  'resourcequota',
+  'persistentvolume-binder',
+  'ephemeral-volume',
+  'local-path-provisioner',
+  'shared-volume-provisioner',
+].map((name) => `${name}-controller`);
+
+/** These nodes run no command and no probe. */
+const nodePreset = { ...presets.plain, sortsStatuses: true };
+
+export function firstState({ objects, source }: Original): CopyState {
+  const values = new Map<string, Uint8Array>();
+  for (const object of selectObjects(objects, source.forbidden)) {
+    for (const write of storedFormOf(builtInResourceOf(object)!, object))
+      if (write.type === 'put') values.set(write.key, write.value);
+  }
+  return { nowMs: source.nowMs, values };
+}
+
+export function objectsOf({ values }: CopyState): Objects {
+  const decoder = new TextDecoder();
+  const texts = [...values.values()].map((value) => decoder.decode(value));
+  // The store also has records of the apiserver, such as those of node ports.
+  const objects = texts.filter((text) => text.startsWith('{"kind":')).map((text) => JSON.parse(text) as KubeObject);
+  return new Objects(objects.filter(builtInResourceOf));
+}
+
+/** Starts a copy without any socket, whose time passes only in `clock.advance`. */
+export function startCopy(original: Original, state: CopyState, signal: AbortSignal): Promise<Copy> {
+  const options = { sockets: false, controllers: { names: playingControllers } };
+  return start(original, state, [], options, { clock: SimulatedClock.frozenAt(state.nowMs), signal });
+}
+
+/** Starts a copy for the user, with a port on 127.0.0.1 and in real time. */
+export function startKeptCopy(original: Original, state: CopyState, lostNodes: readonly string[]): Promise<Copy> {
+  const names = ['*', '-horizontal-pod-autoscaler-controller', '-persistentvolume-attach-detach-controller'];
+  // The garbage collector would delete the objects whose owners were not copied.
+  if (original.source.forbidden.length > 0 || original.doubts.length > 0) names.push('-garbage-collector-controller');
+  const clock = new SimulatedClock(state.nowMs - Date.now());
+  return start(original, state, lostNodes, { controllers: { names } }, { clock });
+}
+
+async function start(
+  original: Original,
+  state: CopyState,
+  lostNodes: readonly string[],
+  options: ClusterOptions,
+  parts: { readonly clock: SimulatedClock; readonly signal?: AbortSignal },
+): Promise<Copy> {
+  await using resources = new AsyncDisposableStack();
+  const storage = resources.use(await openMemoryStore({}));
+  await fill(storage, state);
+  const all: ClusterOptions = {
+    ...options,
+    nodes: { count: 0, pods: original.behaviour, lostAfterMs: original.nodeGraceMs },
+    apiserver: {
+      // The apiserver connects to no address that is simulated: no webhook, aggregated API, kubelet or pod.
+      isSimulatedAddress: () => true,
+      disableAdmissionPlugins: ['MutatingAdmissionWebhook', 'ValidatingAdmissionWebhook'],
+      serviceClusterIpRange: original.serviceRanges,
+    },
+  };
+  const cluster = resources.use(await startClusterWith(all, { ...parts, storage, nodePreset }));
+  for (const node of original.objects.list(nodes))
+    SimulatedNodes.adopt(cluster.nodes, node, isNodeReady(node) && !lostNodes.includes(node.metadata.name));
+  const running = resources.move();
+  return {
+    cluster,
+    save: async () => ({ nowMs: cluster.clock.epochMs(), values: await readAll(storage) }),
+    [Symbol.asyncDispose]: () => running.disposeAsync(),
+  };
+}
+
+async function fill(storage: Storage, { values }: CopyState): Promise<void> {
+  let batch: Operation[] = [];
+  let bytes = 0;
+  for (const [key, value] of values) {
+    batch.push({ type: 'put', key, value });
+    bytes += value.length;
+    if (batch.length < defaultLimits.maxTxnOperations && bytes < defaultLimits.maxTxnBytes / 2) continue;
+    await storage.txn({ compares: [], success: batch });
+    batch = [];
+    bytes = 0;
+  }
+  await storage.txn({ compares: [], success: batch });
+}
+
+async function readAll(storage: Storage): Promise<Map<string, Uint8Array>> {
+  const { items } = await storage.list('/registry/');
+  // The address of an apiserver has a lease, and must end with it.
+  const kept = items.filter(({ key, lease }) => !lease || key.startsWith('/registry/events/'));
+  return new Map(kept.map(({ key, value }) => [key, value]));
+}

@@ -1,0 +1,55 @@
+import {
+  configMaps,
+  deployments,
+  localPath,
+  nodes,
+  sharedVolumes,
+  storageClasses,
+  storageClassOf,
+  type Pod,
+} from '@wherry/api';
+import type { Objects, UsedClaim } from '../copy/objects.ts';
+
+const knownProvisioners: readonly string[] = [
+  localPath.provisioner,
+  sharedVolumes.provisioner,
+  'kubernetes.io/no-provisioner',
+];
+
+/** Names the programs without which a pod does not become ready in the copy. */
+export function partsThatStart(objects: Objects, pod: Pod): string[] {
+  const { schedulerName, schedulingGates = [], readinessGates = [], resourceClaims = [], volumes = [] } = pod.spec;
+  const signers = volumes
+    .flatMap(({ projected }) => projected?.sources ?? [])
+    .flatMap((one) => one.podCertificate ?? []);
+  return [
+    ...(schedulerName === 'default-scheduler' ? [] : [`the scheduler ${schedulerName}`]),
+    ...schedulingGates.map(({ name }) => `the controller of the scheduling gate ${name}`),
+    ...readinessGates.map(({ conditionType }) => `the controller of the readiness gate ${conditionType}`),
+    ...resourceClaims.map(({ name }) => `the driver of the resource claim ${name}`),
+    ...signers.map(({ signerName }) => `the signer ${signerName}`),
+    ...objects.claimsOf(pod).flatMap((used) => provisionerOf(objects, used) ?? []),
+  ];
+}
+
+/** Names the drivers of a pod's volumes. The copy mounts these volumes at once. */
+export function driversOf(objects: Objects, pod: Pod): string[] {
+  const sources = [...(pod.spec.volumes ?? []), ...objects.claimsOf(pod).flatMap(({ volume }) => volume?.spec ?? [])];
+  return sources.flatMap(({ csi }) => (csi ? [`the CSI driver ${csi.driver}`] : []));
+}
+
+/** Recognizes the two common autoscalers, also where a cloud runs them outside of the cluster. */
+export function findNodeAutoscaler(objects: Objects): string | undefined {
+  const images = objects.list(deployments).flatMap(({ spec }) => spec.template.spec.containers.map((one) => one.image));
+  const runs = (name: string): boolean => images.some((image) => image?.includes(name));
+  if (runs('karpenter') || objects.list(nodes).some(({ metadata }) => metadata.labels?.['karpenter.sh/nodepool']))
+    return 'the node autoscaler Karpenter';
+  const hasStatus = objects.list(configMaps).some(({ metadata }) => metadata.name === 'cluster-autoscaler-status');
+  return hasStatus || runs('cluster-autoscaler') ? 'the node autoscaler cluster-autoscaler' : undefined;
+}
+
+function provisionerOf(objects: Objects, { claim }: UsedClaim): string | undefined {
+  const { provisioner } = objects.get(storageClasses, storageClassOf(claim)) ?? {};
+  if (claim.spec.volumeName || provisioner === undefined || knownProvisioners.includes(provisioner)) return undefined;
+  return `the provisioner ${provisioner}`;
+}

@@ -1,0 +1,20 @@
+import type { Forecast, RehearsalReport, Scenario } from '@wherry/rehearsal/report';
+
+/** The values of --fail-on, from the mildest to the worst. */
+export const thresholds = ['degraded', 'away', 'away-for-good'] as const;
+type Threshold = (typeof thresholds)[number];
+
+/** Returns 2 for a finding and 3 for an open question, as `check-operator` does. */
+export function exitCodeOf({ scenarios, notRehearsed }: RehearsalReport, threshold: Threshold): number {
+  if (scenarios.some((scenario) => hasFinding(scenario, threshold))) return 2;
+  const isOpen = scenarios.some(({ forecasts }) => forecasts.some(({ verdict }) => verdict === 'unknown'));
+  return isOpen || notRehearsed.length > 0 ? 3 : 0;
+}
+
+function hasFinding({ action, forecasts, store, blockers, newProblems }: Scenario, threshold: Threshold): boolean {
+  if (blockers.length > 0 || newProblems.length > 0 || (action === 'lose' && store?.hasMajority === false)) return true;
+  const failing: readonly string[] = thresholds.slice(thresholds.indexOf(threshold));
+  const isStuck = ({ verdict, recovers }: Forecast): boolean =>
+    action === 'apply' && verdict !== 'unknown' && !recovers;
+  return forecasts.some((forecast) => failing.includes(forecast.verdict) || isStuck(forecast));
+}

@@ -233,11 +233,15 @@ module.exports = {
     },
     {
       name: 'only-the-apiserver-defaults-and-validates',
-      comment: "The kubelet's static pods are the one exception. A test asks which fields of a pod are stored.",
+      comment:
+        "The kubelet's static pods and the objects of a rehearsal bypass it. A test asks which fields of a pod are stored.",
       severity: 'error',
       from: {
         path: '^(apps|packages|test)/',
-        pathNot: ['^(apps/apiserver|apps/kubelet/src/static-pods|packages/api)/', 'fields/pod-fields\\.test\\.ts$'],
+        pathNot: [
+          '^(apps/apiserver|apps/kubelet/src/static-pods|apps/standalone/src/rehearse/copy|packages/api)/',
+          'fields/pod-fields\\.test\\.ts$',
+        ],
       },
       to: { path: '^packages/api/src/(defaults|validation)/' },
     },

@@ -27,6 +27,7 @@ import { packageStart } from './cluster/package-start.ts';
 import { operatorPlans } from './cluster/check-operator.ts';
 import { playAndWhy } from './cluster/play.ts';
 import { playground } from './cluster/playground.ts';
+import { rehearsals } from './cluster/rehearse.ts';
 import { standalone, standaloneLoad } from './cluster/standalone.ts';
 import { up } from './cluster/up.ts';
 import { volumeMove } from './cluster/volume-move.ts';
@@ -85,6 +86,7 @@ const parts: Record<string, Part> = {
   play: playAndWhy,
   playground,
   'check-operator': operatorPlans,
+  rehearse: rehearsals,
   scheduling,
   'cluster-load': clusterLoad,
   'cluster-limit': clusterLimit,

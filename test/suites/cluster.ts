@@ -198,7 +198,11 @@ export const clusterSuites: readonly Suite[] = [
     level: 'all',
     minutes: 6,
     files: 'test/cluster/rehearse/!(*.integration).test.ts',
-    covers: ['{apps/standalone/src,apps/wherry/src/commands}/rehearse', 'packages/{rehearsal,diagnosis/src/outages}'],
+    covers: [
+      '{apps/standalone/src,apps/wherry/src/commands}/rehearse',
+      'packages/{rehearsal,diagnosis/src/outages}',
+      'docs/rehearse{,.md}',
+    ],
     withoutRoot: true,
     programs: ['kubectl-1.36'],
   },

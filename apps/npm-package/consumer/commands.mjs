@@ -19,6 +19,7 @@ process.env.KUBECONFIG = await cluster.writeKubeconfig();
 await wherry('apply', '-f', 'web.yaml');
 await wherry('rollout', 'status', 'deployment/web');
 assert.match(await wherry('get', 'deployments'), /^web +2\/2 /m);
+assert.match(await wherry('rehearse', 'apply', '-f', 'web.yaml'), /No workload or Service is affected/);
 await testDashboard();
 await testEnvtest();
 if (process.platform !== 'win32') await testCheckOperator();

@@ -52,7 +52,12 @@ export async function readSource(get: Get, { namespace, nowMs, manifest = [] }: 
     }
   };
   await Promise.all(Array.from({ length: parallelLists }, listNext));
-  return { nowMs, objects, forbidden: forbidden.toSorted(), onlyNamespace, storeMembers: store?.members };
+  // A simulated cluster may be ahead of the time in its responses.
+  const newestMs = objects.reduce(
+    (ms, { metadata }) => Math.max(ms, Date.parse(metadata.creationTimestamp ?? '') || 0),
+    nowMs,
+  );
+  return { nowMs: newestMs, objects, forbidden: forbidden.toSorted(), onlyNamespace, storeMembers: store?.members };
 }
 
 /** Returns the namespace, unless the user may list all pods. */

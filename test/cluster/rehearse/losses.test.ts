@@ -1,0 +1,90 @@
+import { lastBackupAnnotations } from '@wherry/api';
+import { expect, test } from 'vitest';
+import { claim, deployment, object, service, withClaim, withSecret, workload } from './parts.ts';
+import { drain, listed, loss, startSource } from './source-cluster.ts';
+
+const members = (...names: string[]) => ({
+  storeMembers: names.map((name, index) => ({ name, address: `192.0.2.${index + 10}` })),
+});
+
+test('the time away is that of the detection, the toleration, and the earlier start of the pod', async () => {
+  const tolerating = (tolerationSeconds?: number) => ({
+    pod: { tolerations: [{ operator: 'Exists', effect: 'NoExecute', tolerationSeconds }] },
+  });
+  const { play } = await startSource([
+    deployment('slow'),
+    deployment('patient', tolerating(7_200)),
+    deployment('stays', tolerating()),
+  ]);
+  const { of } = await play(loss, (source) => {
+    const { status } = listed(source, 'Pod', 'slow');
+    const ready = status.conditions.find(({ type }) => type === 'Ready');
+    status.startTime = new Date(Date.parse(ready.lastTransitionTime) - 200_000).toISOString();
+  });
+  expect(of['deployment/slow'].awaySeconds).toBeGreaterThanOrEqual(50 + 300 + 200);
+  expect(of['deployment/slow'].awaySeconds).toBeLessThan(60 + 300 + 200);
+  expect(of['deployment/patient'].awaySeconds).toBeGreaterThan(7_200);
+  expect(of['deployment/stays'].verdict).toBe('away-for-good');
+});
+
+test('pods are replaced only while the store has a majority', async () => {
+  const { play, cluster } = await startSource([deployment('web')]);
+  await cluster.nodes.add(['node-2']);
+  const three = () => members('node-0', 'node-1', 'node-2');
+  const one = await play(loss, three);
+  expect([one.store, one.of['deployment/web'].verdict]).toEqual([{ members: 3, left: 2, hasMajority: true }, 'away']);
+  const two = await play({ action: 'lose', nodes: ['node-0', 'node-1'] }, three);
+  expect([two.store?.hasMajority, two.of['deployment/web'].verdict]).toEqual([false, 'away-for-good']);
+  cluster.nodes.stop('node-2');
+  await cluster.clock.advance('60s');
+  const second = await play(loss, three);
+  expect(second.store).toEqual({ members: 3, left: 1, hasMajority: false });
+  expect(second.brokenBefore).toMatchObject([{ cause: expect.stringContaining('node-2 has stopped reporting') }]);
+});
+
+test('the report lists the data on the node, with the age of its backup', async () => {
+  const folder = {
+    pod: { volumes: [{ name: 'files', hostPath: { path: '/srv/files' } }] },
+    container: { volumeMounts: [{ name: 'files', mountPath: '/files' }] },
+  };
+  const { play } = await startSource([claim('data'), deployment('db', withClaim('data')), deployment('files', folder)]);
+  const { volumes, of } = await play(loss, (source) => {
+    const backup = { time: new Date(source.nowMs - 3_600_000).toISOString(), node: 'node-0', file: '/mnt/a.tar' };
+    Object.assign(listed(source, 'PersistentVolume', 'pvc').metadata.annotations!, lastBackupAnnotations(backup));
+  });
+  expect(of['deployment/db'].verdict).toBe('away-for-good');
+  expect(volumes).toMatchObject([
+    { object: { name: 'data' }, backup: { ageSeconds: 3_600, file: '/mnt/a.tar' } },
+    { object: { name: 'files' }, hostPath: '/srv/files' },
+  ]);
+  expect((await play({ action: 'lose', nodes: ['node-1'] })).volumes).toEqual([]);
+});
+
+test('a workload that was broken before is listed apart, and gets no verdict', async () => {
+  const { play } = await startSource([
+    deployment('broken', withSecret('absent', 'key')),
+    service('broken'),
+    deployment('web'),
+  ]);
+  const { of, brokenBefore } = await play(loss);
+  expect(Object.keys(of)).toEqual(['deployment/web']);
+  expect(brokenBefore).toMatchObject([
+    { object: { name: 'broken' }, cause: expect.stringContaining('Secret absent does not exist') },
+  ]);
+});
+
+test('a drain follows a budget pod by pod, and names its flags', async () => {
+  const spec = { maxUnavailable: 1, selector: { matchLabels: { app: 'web' } } };
+  const { play } = await startSource([
+    deployment('web', {
+      spec: { replicas: 4 },
+      container: { readinessProbe: { tcpSocket: { port: 80 }, initialDelaySeconds: 60 } },
+    }),
+    object('policy/v1', 'PodDisruptionBudget', { spec }),
+    workload('DaemonSet', { name: 'agent' }),
+  ]);
+  const { of, blockers, notes } = await play(drain);
+  expect(of['deployment/web']).toMatchObject({ verdict: 'degraded', pods: { before: 4, lowest: 3, after: 4 } });
+  expect(of['deployment/web'].degradedSeconds).toBeGreaterThanOrEqual(240);
+  expect([blockers, notes]).toEqual([[], ['The drain needs --ignore-daemonsets.']]);
+});

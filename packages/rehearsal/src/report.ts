@@ -38,6 +38,7 @@ export type Verdict = (typeof verdicts)[number];
 /**
  * The fate of a workload or Service. It is degraded while fewer of its pods serve than before, and away while none does.
  * A pod serves if it is ready, is not being deleted, and has lost neither its node nor the server of a volume.
+ * A workload whose rollout is stuck is degraded too, even if all its old pods serve.
  */
 export interface Forecast {
   readonly object: ObjectRef;

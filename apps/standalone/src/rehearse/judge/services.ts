@@ -2,35 +2,57 @@ import { services, type Pod, type Service } from '@wherry/api';
 import { matchesEqualitySelector } from '@wherry/apimachinery';
 import { refOf } from '@wherry/diagnosis';
 import { allContainers } from '@wherry/kubelet/pod-core';
+import type { PodRecord } from '../changes/pod-history.ts';
 import { measure } from './measure.ts';
 import type { Played, Subject } from './played.ts';
 import { hasChanged, servedBefore, spansOf } from './workloads.ts';
 
+interface Member {
+  readonly pod: Pod;
+  readonly workload: Subject;
+  /** Undefined for a pod without a node. */
+  readonly record?: PodRecord;
+}
+
 /** Returns the Services that had pods before the change, or that the manifest changes. */
 export function judgeServices(played: Played, all: readonly Subject[]): Subject[] {
-  const byNamespace = Map.groupBy(all, ({ object }) => object.namespace);
+  const membersOf = indexMembers(all);
   return played.after.list(services).flatMap((service): Subject[] => {
     const object = refOf(service);
     if (service.spec.type === 'ExternalName' || Object.keys(service.spec.selector ?? {}).length === 0) return [];
-    const candidates = byNamespace.get(object.namespace) ?? [];
-    const recordsOf = (one: Service | undefined) =>
-      candidates.flatMap(({ records }) => records.filter(({ pod }) => one !== undefined && selects(one, pod)));
     const isChanged = hasChanged(played, object);
-    const records = recordsOf(service);
-    const earlier = isChanged
-      ? recordsOf(played.baseline.original.objects.find(object) as Service | undefined)
-      : records;
-    const before = earlier.filter(servedBefore).length;
+    const earlier = played.baseline.original.objects.get(services, object.name, object.namespace);
+    const before = earlier ? membersOf(earlier).filter(({ record }) => record && servedBefore(record)).length : 0;
     if (before === 0 && !isChanged) return [];
-    const workloads = candidates.filter(
-      (one) => one.records.some(({ pod }) => selects(service, pod)) || one.newPods.some((pod) => selects(service, pod)),
-    );
+    const members = membersOf(service);
+    const records = members.flatMap(({ record }) => record ?? []);
+    const workloads = [...new Set(members.map(({ workload }) => workload))];
     const spans = spansOf(played, records);
     // A manifest may mean to leave fewer pods behind a Service.
     const isAsMeant = played.action === 'apply' && workloads.every((one) => one.measure.recovers);
     const wanted = Math.max(1, isAsMeant ? spans.filter(({ untilMs }) => untilMs === Infinity).length : before);
     return [{ object, measure: measure(spans, { before, wanted }), records, newPods: [], isChanged, workloads }];
   });
+}
+
+/** Returns a function that finds the pods of a Service without looking at all others. */
+function indexMembers(workloads: readonly Subject[]): (service: Service) => Member[] {
+  const members = workloads.flatMap((workload): Member[] => [
+    ...workload.records.map((record) => ({ pod: record.pod, workload, record })),
+    ...workload.newPods.filter(({ spec }) => !spec.nodeName).map((pod) => ({ pod, workload })),
+  ]);
+  const keysOf = ({ metadata }: Pod | Service, labels: Record<string, string> = {}): string[] =>
+    Object.entries(labels).map(([name, value]) => `${metadata.namespace}/${name}=${value}`);
+  const entries = members.flatMap((member) =>
+    keysOf(member.pod, member.pod.metadata.labels).map((key) => ({ key, member })),
+  );
+  const byLabel = Map.groupBy(entries, ({ key }) => key);
+  return (service) => {
+    const [fewest = []] = keysOf(service, service.spec.selector)
+      .map((key) => byLabel.get(key) ?? [])
+      .toSorted((a, b) => a.length - b.length);
+    return fewest.map(({ member }) => member).filter(({ pod }) => selects(service, pod));
+  };
 }
 
 function selects({ spec: { selector, ports = [] } }: Service, pod: Pod): boolean {

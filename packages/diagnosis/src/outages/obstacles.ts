@@ -9,7 +9,7 @@ import { preferAntiAffinity, preferNodeAffinity } from '../repairs/placement.ts'
 import { podSpecOf } from '../repairs/pod-templates.ts';
 import { listNames, namesOf, sentence } from '../wording.ts';
 import type { OutageExplanation, WorkloadIncident } from './outage.ts';
-import { patchTemplateCommands, templateCommands } from './templates.ts';
+import { patchTemplateCommands, perRevision, templateCommands } from './templates.ts';
 import { writtenVolumeOf } from './volumes.ts';
 
 /** Explains a workload whose own settings allow none of the remaining nodes. */
@@ -89,13 +89,13 @@ function preventFinding(incident: WorkloadIncident, { reason, repair }: Finding)
       return patchTemplateCommands(
         incident,
         'Add a node. Or, if the pods may share one, make the anti-affinity a preference',
-        preferAntiAffinity,
+        (spec) => relaxAntiAffinity(incident, spec),
       );
     case 'TopologySpread':
       return patchTemplateCommands(
         incident,
         'Relax the constraint, so that the other nodes can take the pods',
-        relaxSpread,
+        (spec) => relaxSpread(incident, spec),
       );
     case 'PodAffinity':
       return note('Run the pods that its affinity requires on a second node too.');
@@ -122,13 +122,29 @@ function preventFinding(incident: WorkloadIncident, { reason, repair }: Finding)
   }
 }
 
+/** An old pod repels new ones until it has ended. With only a preference, the rollout would gather them on other nodes. */
+function relaxAntiAffinity({ workload, pod }: WorkloadIncident, spec: PodSpec): void {
+  const terms = spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  const rule = { maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule', nodeTaintsPolicy: 'Honor' } as const;
+  for (const { labelSelector, topologyKey } of terms) {
+    const constraints = spec.topologySpreadConstraints ?? [];
+    const exists = constraints.some(
+      (one) => one.topologyKey === topologyKey && one.whenUnsatisfiable === rule.whenUnsatisfiable,
+    );
+    if (exists || !matchesLabelSelector(labelSelector, pod.metadata.labels)) continue;
+    spec.topologySpreadConstraints = [...constraints, perRevision(workload, { ...rule, topologyKey, labelSelector })];
+  }
+  preferAntiAffinity(spec);
+}
+
 /** By default, a lost or cordoned node counts as a domain without pods, which limits all other domains. */
-function relaxSpread({ topologySpreadConstraints = [] }: PodSpec): void {
+function relaxSpread({ workload }: WorkloadIncident, { topologySpreadConstraints = [] }: PodSpec): void {
   for (const constraint of topologySpreadConstraints) {
     if (constraint.whenUnsatisfiable !== 'DoNotSchedule') continue;
     if (constraint.nodeTaintsPolicy === 'Honor' && !constraint.minDomains)
       constraint.whenUnsatisfiable = 'ScheduleAnyway';
     constraint.nodeTaintsPolicy = 'Honor';
     delete constraint.minDomains;
+    if (constraint.labelSelector) Object.assign(constraint, perRevision(workload, constraint));
   }
 }

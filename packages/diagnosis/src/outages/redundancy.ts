@@ -10,7 +10,14 @@ import { withDataWarnings } from '../repairs/data-warnings.ts';
 import { podSpecOf } from '../repairs/pod-templates.ts';
 import { Allowance, wantedPods } from '../repairs/quotas.ts';
 import type { WorkloadIncident } from './outage.ts';
-import { hasHostPort, isSurging, patchTemplateCommands, quotaCommands, replacesPods } from './templates.ts';
+import {
+  hasHostPort,
+  isSurging,
+  patchTemplateCommands,
+  perRevision,
+  quotaCommands,
+  replacesPods,
+} from './templates.ts';
 import { writtenVolumeOf } from './volumes.ts';
 
 const hostname = 'kubernetes.io/hostname';
@@ -79,7 +86,8 @@ function moreReplicasCommands(incident: WorkloadIncident, replicas: number): str
   const { before, workload } = incident;
   const scaled = { ...workload, spec: { ...(workload as Deployment).spec, replicas } };
   const spec = podSpecOf(workload);
-  const advice = `If the program can run more than once, run ${replicas} replicas on different nodes`;
+  const start = workload.kind === 'StatefulSet' ? 'Run' : 'If the program can run more than once, run';
+  const advice = `${start} ${replicas} replicas on different nodes`;
   const scale = scaleCommand(incident, replicas);
   const quotas = quotaCommands(new Allowance(before, scaled), spec);
   if (isSpread(workload)) {
@@ -138,9 +146,7 @@ function addConstraintCommands(incident: WorkloadIncident, advice: string): stri
         : (workload as Deployment).spec.selector,
   };
   if (isRequired) constraint.nodeTaintsPolicy = 'Honor';
-  // Otherwise the old pods count during a rollout, and all new ones can gather on another node.
-  if (workload.kind === 'Deployment') constraint.matchLabelKeys = ['pod-template-hash'];
   return patchTemplateCommands(incident, advice, (spec) => {
-    spec.topologySpreadConstraints = [...(spec.topologySpreadConstraints ?? []), constraint];
+    spec.topologySpreadConstraints = [...(spec.topologySpreadConstraints ?? []), perRevision(workload, constraint)];
   });
 }

@@ -1,12 +1,11 @@
 // A new template starts a rollout in the real cluster, which must neither block itself nor add a second writer.
-import type { DaemonSet, Deployment, PodSpec } from '@wherry/api';
+import type { DaemonSet, Deployment, PodSpec, TopologySpreadConstraint } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { stopFirstCommands } from '../checks/rollouts.ts';
-import { note } from '../repairs/commands.ts';
+import { note, onlyIf, replaceCommand } from '../repairs/commands.ts';
 import { withReplacement } from '../repairs/old-pods.ts';
 import { allContainers, patchPodsCommands, podSpecOf } from '../repairs/pod-templates.ts';
 import { Allowance, wantedPods } from '../repairs/quotas.ts';
-import { singleReplicaCommands } from '../repairs/volumes.ts';
 import type { WorkloadIncident } from './outage.ts';
 import { writtenVolumeOf } from './volumes.ts';
 
@@ -24,14 +23,24 @@ export function templateCommands({ before, workload }: WorkloadIncident, advice:
   if (workload.kind === 'Job')
     return note(`${advice}. Do this in the manifest of the next Job, because a running one cannot change.`);
   const spec = podSpecOf(workload);
+  const volume = writtenVolumeOf(spec);
+  const isOnlyWriter = volume !== undefined && wantedPods(workload) === 1;
   const steps = [];
-  if (isSurging(workload) && wantedPods(workload) === 1 && writtenVolumeOf(spec))
-    steps.push(singleReplicaCommands(workload));
+  if (isSurging(workload) && isOnlyWriter)
+    steps.push(
+      note('Keep the update from starting a second writer:'),
+      replaceCommand(workload, '/spec/strategy', { type: 'Recreate' }),
+    );
   else if (isSurging(workload) && needsOwnNode(spec)) steps.push(stopFirstCommands(workload));
   else if (isSurging(workload)) steps.push(...quotaCommands(new Allowance(before, workload), spec));
   else if (replacesPods(workload)) steps.push(note('The change stops pods before it starts their successors.'));
   if ((workload as Deployment).spec.paused) steps.push(note('The change takes effect when you resume the rollout.'));
-  return withReplacement(before, [workload], [...steps, note(`${advice}:`), commands].join('\n'));
+  if (steps.at(-1)?.includes('kubectl ')) steps.push(note('Then change the template:'));
+  const all = withReplacement(before, [workload], [...steps, commands].join('\n'));
+  // On another node, a pod lacks the files of its host, or writes beside an old pod whose node is only cut off.
+  const risksData = isOnlyWriter || (volume !== undefined && spec.volumes?.some(({ hostPath }) => hostPath));
+  if (!risksData) return `${note(`${advice}:`)}\n${all}`;
+  return `${note(`${advice}.`)}\n${onlyIf(`If a pod on another node can safely use ${volume}`, all)}`;
 }
 
 /** Formats the commands that make room in the quotas for a rollout of all replicas. */
@@ -58,4 +67,9 @@ export function needsOwnNode(spec: PodSpec): boolean {
 
 export function hasHostPort(spec: PodSpec): boolean {
   return allContainers(spec).some(({ ports }) => ports?.some(({ hostPort }) => hostPort || spec.hostNetwork));
+}
+
+/** Lets a constraint count only the pods of one revision. Otherwise a rollout can gather all new pods on one node. */
+export function perRevision({ kind }: KubeObject, constraint: TopologySpreadConstraint): TopologySpreadConstraint {
+  return kind === 'Deployment' ? { matchLabelKeys: ['pod-template-hash'], ...constraint } : constraint;
 }

@@ -1,4 +1,4 @@
-import { findResourceByKind, splitApiVersion } from '@wherry/api';
+import { findResourceByKind, splitApiVersion, type Secret } from '@wherry/api';
 import { expect, test } from 'vitest';
 import { definitions, listedKinds } from './listed-kinds.ts';
 import { manifestWithoutValues, readSource } from './read-source.ts';
@@ -46,7 +46,7 @@ test('values and the output of programs are dropped', async () => {
     apiVersion: 'v1',
     kind: 'Secret',
     stringData: { b: 'sesame' },
-  });
+  } as Secret) as Secret;
   expect([objects.length, applied.data]).toEqual([4, { key: '', b: '' }]);
   expect(JSON.stringify([objects, applied])).not.toContain('sesame');
 });

@@ -49,7 +49,7 @@ test('a field that the manifest no longer has is removed, as by kubectl apply', 
   const { play, wherry, file, cluster } = await startSource([]);
   await wherry('apply', '-f', file(deployment('web', { pod: { nodeSelector: { disk: 'none' } } })));
   await cluster.clock.advance('10s');
-  expect((await play(applying(deployment('web')))).of['deployment/web'].pods).toEqual({
+  expect((await play(applying(deployment('web')))).of['deployment/web']?.pods).toEqual({
     before: 0,
     lowest: 0,
     after: 1,
@@ -64,7 +64,7 @@ test("a chart's tests are left out, and its Jobs may create Secrets", async () =
     applying(testPod, workload('Job', { name: 'keys' }), deployment('web', withSecret('keys', 'key'))),
   );
   expect(Object.keys(of)).toEqual(['deployment/web', 'job/keys']);
-  expect(of['job/keys'].verdict).toBe('unaffected');
+  expect(of['job/keys']?.verdict).toBe('unaffected');
   expect(of['deployment/web']).toMatchObject({ verdict: 'unknown', dependsOn: [expect.stringContaining('Job keys')] });
 });
 

@@ -1,4 +1,5 @@
 import { pods } from '@wherry/api';
+import type { RehearsalReport } from '@wherry/rehearsal/report';
 import { slow } from '@wherry/standalone';
 import { expect, test } from 'vitest';
 import { rehearse } from '../../../apps/standalone/src/rehearse/rehearse.ts';
@@ -20,7 +21,7 @@ test('wrong arguments and refused manifests get one clear message', async () => 
     ['apply -f absent.yaml', 'does not exist'],
     ['--fail-on=never', '--fail-on must be one of'],
     ['--timeout=1ms', 'did not finish'],
-  ])
+  ] as const)
     expect.soft(await wherry('rehearse', ...line.split(' '))).toEqual(failure(message));
   for (const [manifest, message] of [
     [deployment('web', { spec: { replicas: -1 } }), 'spec.replicas: Invalid value: -1'],
@@ -30,7 +31,7 @@ test('wrong arguments and refused manifests get one clear message', async () => 
     ],
     [service('other', taken), 'provided port is already allocated'],
     [object('example.com/v1', 'Shop', {}), 'no matches for kind "Shop"'],
-  ])
+  ] as const)
     expect.soft(await wherry('rehearse', 'apply', '-f', file(manifest))).toEqual(failure(message));
 });
 
@@ -72,7 +73,7 @@ test('a cluster that goes away after the copy is not missed', async () => {
   const source = await read();
   await cluster.stop();
   const { report } = await rehearse({ source, change: loss, timeoutMs: 600_000 });
-  expect(report.scenarios[0].forecasts).toMatchObject([{ verdict: 'away' }]);
+  expect(report.scenarios[0]!.forecasts).toMatchObject([{ verdict: 'away' }]);
 });
 
 test('a cluster with 10,000 pods is rehearsed', { timeout: 1_800_000 }, async () => {
@@ -87,8 +88,8 @@ test('a cluster with 10,000 pods is rehearsed', { timeout: 1_800_000 }, async ()
   const { items } = await cluster.client.resource(pods).list({ fieldSelector: 'spec.nodeName=big-0' });
   const { code, out, err } = await wherry('rehearse', 'lose', 'big-0', '-o', 'json', '--timeout=20m');
   expect([code, err]).toEqual([0, '']);
-  const { copied, scenarios, gaps } = JSON.parse(out);
+  const { copied, scenarios, gaps } = JSON.parse(out) as RehearsalReport;
   expect([copied, gaps]).toEqual([{ nodes: 100, pods: 10_000 }, []]);
-  const hit = scenarios[0].forecasts.filter(({ verdict, recovers }) => verdict === 'degraded' && recovers);
-  expect(hit).toHaveLength(2 * new Set(items.map(({ metadata }) => metadata.labels.app)).size);
+  const hit = scenarios[0]!.forecasts.filter(({ verdict, recovers }) => verdict === 'degraded' && recovers);
+  expect(hit).toHaveLength(2 * new Set(items.map(({ metadata }) => metadata.labels?.app)).size);
 });

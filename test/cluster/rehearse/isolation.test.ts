@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { programPath } from '@wherry/bundle/program-path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -17,14 +17,14 @@ test('no value of a Secret is kept or needed', async () => {
   const values = new RegExp(`opensesame|${btoa('opensesame')}`);
   expect((await wherry('get', 'secret', 'web', '-o', 'yaml')).out).toMatch(values);
   expect(JSON.stringify(await read())).not.toMatch(values);
-  expect((await play(loss)).of['deployment/web'].verdict).toBe('away');
+  expect((await play(loss)).of['deployment/web']?.verdict).toBe('away');
 });
 
 test('a kept copy has the state after the change and a dashboard, and connects to nothing', async () => {
   let connections = 0;
   await using trap = createServer((socket) => void (connections++, socket.destroy())).listen(0, '127.0.0.1');
   await once(trap, 'listening');
-  const { port } = trap.address();
+  const { port } = trap.address() as AddressInfo;
   const { wherry, file, cluster, kubeconfig, folder } = await startSource([]);
   const marker = join(folder, 'has-run');
   const hook = webhook({ clientConfig: { url: `https://127.0.0.1:${port}/` } });
@@ -49,9 +49,9 @@ test('a kept copy has the state after the change and a dashboard, and connects t
   let text = '';
   child.stderr.on('data', (chunk) => (text += chunk));
   await eventually(() => expect(text).toContain('Press Ctrl+C'));
-  const [, ofCopy] = /KUBECONFIG=(\S+)/.exec(text);
-  const inCopy = (...args) => wherry(...args, `--kubeconfig=${ofCopy}`);
-  expect((await fetch(/http:\S+/.exec(text)[0])).status).toBe(200);
+  const ofCopy = /KUBECONFIG=(\S+)/.exec(text)![1]!;
+  const inCopy = (...args: string[]) => wherry(...args, `--kubeconfig=${ofCopy}`);
+  expect((await fetch(/http:\S+/.exec(text)![0])).status).toBe(200);
   expect((await inCopy('get', 'nodes')).out).toMatch(/node-0 +NotReady.*\nnode-1 +Ready/);
 
   const service = { namespace: 'default', name: 'web', port };

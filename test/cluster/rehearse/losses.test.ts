@@ -1,4 +1,4 @@
-import { lastBackupAnnotations } from '@wherry/api';
+import { lastBackupAnnotations, persistentVolumes, pods, readyCondition } from '@wherry/api';
 import { expect, test } from 'vitest';
 import { claim, deployment, object, service, withClaim, withSecret, workload } from './parts.ts';
 import { drain, listed, loss, startSource } from './source-cluster.ts';
@@ -17,14 +17,14 @@ test('the time away is that of the detection, the toleration, and the earlier st
     deployment('stays', tolerating()),
   ]);
   const { of } = await play(loss, (source) => {
-    const { status } = listed(source, 'Pod', 'slow');
-    const ready = status.conditions.find(({ type }) => type === 'Ready');
-    status.startTime = new Date(Date.parse(ready.lastTransitionTime) - 200_000).toISOString();
+    const { status } = listed(source, pods, 'slow');
+    const ready = readyCondition({ status })!;
+    status!.startTime = new Date(Date.parse(ready.lastTransitionTime!) - 200_000).toISOString();
   });
-  expect(of['deployment/slow'].awaySeconds).toBeGreaterThanOrEqual(50 + 300 + 200);
-  expect(of['deployment/slow'].awaySeconds).toBeLessThan(60 + 300 + 200);
-  expect(of['deployment/patient'].awaySeconds).toBeGreaterThan(7_200);
-  expect(of['deployment/stays'].verdict).toBe('away-for-good');
+  expect(of['deployment/slow']?.awaySeconds).toBeGreaterThanOrEqual(50 + 300 + 200);
+  expect(of['deployment/slow']?.awaySeconds).toBeLessThan(60 + 300 + 200);
+  expect(of['deployment/patient']?.awaySeconds).toBeGreaterThan(7_200);
+  expect(of['deployment/stays']?.verdict).toBe('away-for-good');
 });
 
 test('pods are replaced only while the store has a majority', async () => {
@@ -32,9 +32,9 @@ test('pods are replaced only while the store has a majority', async () => {
   await cluster.nodes.add(['node-2']);
   const three = () => members('node-0', 'node-1', 'node-2');
   const one = await play(loss, three);
-  expect([one.store, one.of['deployment/web'].verdict]).toEqual([{ members: 3, left: 2, hasMajority: true }, 'away']);
+  expect([one.store, one.of['deployment/web']?.verdict]).toEqual([{ members: 3, left: 2, hasMajority: true }, 'away']);
   const two = await play({ action: 'lose', nodes: ['node-0', 'node-1'] }, three);
-  expect([two.store?.hasMajority, two.of['deployment/web'].verdict]).toEqual([false, 'away-for-good']);
+  expect([two.store?.hasMajority, two.of['deployment/web']?.verdict]).toEqual([false, 'away-for-good']);
   cluster.nodes.stop('node-2');
   await cluster.clock.advance('60s');
   const second = await play(loss, three);
@@ -50,9 +50,9 @@ test('the report lists the data on the node, with the age of its backup', async 
   const { play } = await startSource([claim('data'), deployment('db', withClaim('data')), deployment('files', folder)]);
   const { volumes, of } = await play(loss, (source) => {
     const backup = { time: new Date(source.nowMs - 3_600_000).toISOString(), node: 'node-0', file: '/mnt/a.tar' };
-    Object.assign(listed(source, 'PersistentVolume', 'pvc').metadata.annotations!, lastBackupAnnotations(backup));
+    Object.assign(listed(source, persistentVolumes, 'pvc').metadata.annotations!, lastBackupAnnotations(backup));
   });
-  expect(of['deployment/db'].verdict).toBe('away-for-good');
+  expect(of['deployment/db']?.verdict).toBe('away-for-good');
   expect(volumes).toMatchObject([
     { object: { name: 'data' }, backup: { ageSeconds: 3_600, file: '/mnt/a.tar' } },
     { object: { name: 'files' }, hostPath: '/srv/files' },
@@ -85,6 +85,6 @@ test('a drain follows a budget pod by pod, and names its flags', async () => {
   ]);
   const { of, blockers, notes } = await play(drain);
   expect(of['deployment/web']).toMatchObject({ verdict: 'degraded', pods: { before: 4, lowest: 3, after: 4 } });
-  expect(of['deployment/web'].degradedSeconds).toBeGreaterThanOrEqual(240);
+  expect(of['deployment/web']?.degradedSeconds).toBeGreaterThanOrEqual(240);
   expect([blockers, notes]).toEqual([[], ['The drain needs --ignore-daemonsets.']]);
 });

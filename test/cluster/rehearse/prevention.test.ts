@@ -3,7 +3,8 @@ import type { KubeObject } from '@wherry/apimachinery';
 import type { Forecast } from '@wherry/rehearsal/report';
 import type { Change } from '@wherry/rehearsal/request';
 import { describe, expect, test } from 'vitest';
-import { object, prepare, workload, type Parts, type SetUp } from './prevention-cluster.ts';
+import { object, workload, type Parts } from './parts.ts';
+import { prepare, type SetUp } from './prevention-cluster.ts';
 
 const lose: Change = { action: 'lose', nodes: ['node-0'] };
 const drain: Change = { action: 'drain', nodes: ['node-0'] };

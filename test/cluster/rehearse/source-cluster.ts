@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Resource } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { formatRef } from '@wherry/diagnosis';
 import { manifestWithoutValues, readSource } from '@wherry/rehearsal/read-source';
@@ -60,7 +61,6 @@ export async function startSource(objects: readonly KubeObject[], options: Clust
   };
 }
 
-export function listed({ objects }: Source, kind: string, namePrefix: string) {
-  type Editable = KubeObject & { spec: Record<string, unknown> & { template: { spec: object } } };
-  return objects.find((one) => one.kind === kind && one.metadata.name.startsWith(namePrefix)) as Editable;
+export function listed<T extends KubeObject>({ objects }: Source, { kind }: Resource<T>, namePrefix: string): T {
+  return objects.find((one) => one.kind === kind && one.metadata.name.startsWith(namePrefix)) as T;
 }

@@ -1,3 +1,4 @@
+import { controllerRevisions, deployments, statefulSets, type StatefulSet } from '@wherry/api';
 import { expect, test } from 'vitest';
 import { claim, deployment, object, service, webhook, withClaim, withCpu, workload } from './parts.ts';
 import { applying, listed, loss, startSource } from './source-cluster.ts';
@@ -63,10 +64,10 @@ test('objects that the copy rejects are named, and only their verdicts are unkno
     workload('StatefulSet', { name: 'newer' }),
   ]);
   const { of, gaps } = await play(loss, (source) => {
-    listed(source, 'Deployment', 'mistyped').spec.replicas = 'some';
-    listed(source, 'Deployment', 'gated').spec.strategy = { type: 'InPlace' };
-    listed(source, 'StatefulSet', 'newer').spec.template.spec.future = true;
-    listed(source, 'ControllerRevision', 'newer').data.spec.template.spec.future = true;
+    Object.assign(listed(source, deployments, 'mistyped').spec, { replicas: 'some' });
+    Object.assign(listed(source, deployments, 'gated').spec, { strategy: { type: 'InPlace' } });
+    for (const set of [listed(source, statefulSets, 'newer'), listed(source, controllerRevisions, 'newer').data])
+      Object.assign((set as StatefulSet).spec.template.spec, { future: true });
   });
   expect(gaps.toSorted()).toEqual([
     expect.stringMatching(/^Deployment default\/gated may act differently.*InPlace/),

@@ -46,7 +46,7 @@ function isCopied(object: KubeObject, forbidden: readonly string[]): boolean {
 }
 
 function adapt(object: KubeObject): KubeObject {
-  if (object.kind === 'PodDisruptionBudget') return asProcessed(object);
+  if (object.kind === 'PodDisruptionBudget') return asProcessed(object as PodDisruptionBudget);
   if (object.kind !== 'Pod' && object.kind !== 'Job') return object;
   // Nobody knows when a Job ends. In the copy it keeps running, so a deadline would look like an effect of the change.
   const adapted = { ...object, spec: { ...(object as Pod | Job).spec, activeDeadlineSeconds: undefined } };

@@ -14,8 +14,8 @@ test.for([
   ['a lost majority', withoutMajority, 'away-for-good', 2],
   ['the drain of the only control plane', { action: 'drain', ...withoutMajority }, 'away', 0],
   ['an unknown verdict', only('unknown'), 'away', 3],
-])('the exit code for %s', ([, parts, threshold, code]) => {
-  const scenarios = [{ action: 'lose', forecasts: [], blockers: [], newProblems: [], ...parts }];
+] as const)('the exit code for %s', ([, parts, threshold, code]) => {
+  const scenarios = [{ action: 'lose', forecasts: [], blockers: [], newProblems: [], ...parts } as never];
   expect(exitCodeOf({ scenarios, notRehearsed: [] }, threshold)).toBe(code);
 });
 

@@ -5,7 +5,10 @@ export const thresholds = ['degraded', 'away', 'away-for-good'] as const;
 type Threshold = (typeof thresholds)[number];
 
 /** Returns 2 for a finding and 3 for an open question, as `check-operator` does. */
-export function exitCodeOf({ scenarios, notRehearsed }: RehearsalReport, threshold: Threshold): number {
+export function exitCodeOf(
+  { scenarios, notRehearsed }: Pick<RehearsalReport, 'scenarios' | 'notRehearsed'>,
+  threshold: Threshold,
+): number {
   if (scenarios.some((scenario) => hasFinding(scenario, threshold))) return 2;
   const isOpen = scenarios.some(({ forecasts }) => forecasts.some(({ verdict }) => verdict === 'unknown'));
   return isOpen || notRehearsed.length > 0 ? 3 : 0;

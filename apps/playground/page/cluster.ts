@@ -18,13 +18,18 @@ const maxNotices = 3;
 const loader = new Blob([`import ${JSON.stringify(new URL(workerFile, import.meta.url))}`], {
   type: 'text/javascript',
 });
-const worker = new Worker(URL.createObjectURL(loader), { type: 'module' });
+const loaderUrl = URL.createObjectURL(loader);
+const worker = startWorker();
 worker.addEventListener('error', ({ message }) => {
   if (phase.get() === 'starting') end(new Error(message || 'Its program could not be loaded'));
   else warn(`The cluster had an internal error. If it no longer works, reload the page. ${message}`);
 });
 
 export const cluster = wrap<WorkerApi>(worker);
+
+export function startWorker(): Worker {
+  return new Worker(loaderUrl, { type: 'module' });
+}
 
 export function startCluster(page: Pick<PageApi, 'print' | 'edit' | 'share'>): void {
   const all: PageApi = { ...page, warn, setClock: (ms) => aheadMs.set(ms), moved: () => end('moved') };

@@ -1,6 +1,7 @@
 import type { Host } from '@wherry/dashboard/page/client/host.ts';
 import { aheadMs, cluster } from './cluster.ts';
 import { setNamespace } from './exercise-namespace.ts';
+import { rehearse } from './rehearse.ts';
 import { storage } from './storage.ts';
 import { runInTerminal } from './terminal-pane.ts';
 
@@ -22,6 +23,7 @@ export const dashboardHost: Host = {
   nowMs: () => Date.now() + aheadMs.get(),
   urlOfFile: (path) => (path.startsWith('/sources/') ? `.${path}.txt` : `.${path}`),
   storage,
+  rehearse,
   terminal: { run: (command) => void runInTerminal(command), setNamespace },
   window,
   linkPrefix: `${location.pathname}#`,

@@ -1,3 +1,5 @@
+import type { RehearsalReport } from '@wherry/rehearsal/report';
+
 /** Everything that depends on the place where the page runs. */
 export interface Host {
   /** Sends a request to the cluster. The URL starts with /cluster/. */
@@ -13,6 +15,8 @@ export interface Host {
   readonly linkPrefix: string;
   /** The YAML of an exercise that came with a link. */
   readonly extraExercise?: string | undefined;
+  /** Plays the loss of a node on a copy of the cluster, in place of the dashboard's server. */
+  rehearse?(node: string, signal: AbortSignal): Promise<RehearsalReport>;
   /** The terminal beside the page. */
   readonly terminal?: {
     run(command: string): void;

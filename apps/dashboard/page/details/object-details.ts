@@ -6,6 +6,7 @@ import type { KubeObject, ObjectRef } from '../client/resource.ts';
 import { DiagnosisProgress, ObjectFindings } from '../diagnosis/findings.ts';
 import { useDiagnosis } from '../diagnosis/use-diagnosis.ts';
 import { titleOfKind } from '../objects/kind-title.ts';
+import { WhatIfButton } from '../rehearsal/what-if.ts';
 import { linkTo, setQuery, useAddress } from '../state/address.ts';
 import { findKind, useKinds } from '../state/discovery.ts';
 import { pathOfKind, resourceOf } from '../state/links.ts';
@@ -55,6 +56,7 @@ function Head({ target, object, isDeleted }: HeadProps): VNode {
   const title = titleOfKind(findKind(useKinds().kinds, target), target);
   const { namespace, creationTimestamp } = object.metadata;
   const diagnosis = useDiagnosis(target.namespace, !isDeleted);
+  const isNode = target.group === '' && target.plural === 'nodes';
   return html`<header class="view-head">
     <div>
       <p class="breadcrumb">
@@ -66,6 +68,7 @@ function Head({ target, object, isDeleted }: HeadProps): VNode {
         ${!isDeleted && html`<${DiagnosisProgress} diagnosis=${diagnosis} />`}
       </p>
     </div>
+    ${!isDeleted && isNode && html`<${WhatIfButton} node=${target.name} />`}
     ${!isDeleted && html`<${ActionMenu} ...${target} />`}
   </header>`;
 }

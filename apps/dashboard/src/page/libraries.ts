@@ -51,6 +51,8 @@ const ownPackages = {
   '@wherry/client/trace': '/packages/client/src/trace/index.ts',
   '@wherry/diagnosis': '/packages/diagnosis/src/index.ts',
   '@wherry/network-policy': '/packages/network-policy/src/index.ts',
+  '@wherry/rehearsal/report': '/packages/rehearsal/src/report.ts',
+  '@wherry/rehearsal/wording': '/packages/rehearsal/src/wording.ts',
 } as const;
 
 export const importMap: Readonly<Record<string, string>> = {

@@ -18,6 +18,7 @@ const folders: readonly (readonly [prefix: string, folder: string])[] = [
   ['/packages/client/src/', 'packages/client/src/'],
   ['/packages/diagnosis/src/', 'packages/diagnosis/src/'],
   ['/packages/network-policy/src/', 'packages/network-policy/src/'],
+  ['/packages/rehearsal/src/', 'packages/rehearsal/src/'],
   ...libraryFolders.map((name) => [`/libraries/${name}/`, `node_modules/${name}/`] as const),
 ];
 

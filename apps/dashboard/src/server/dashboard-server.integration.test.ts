@@ -4,7 +4,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { configMaps, serviceAccounts } from '@wherry/api';
 import { RestClient } from '@wherry/client';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { openPage } from '../page/open-page.ts';
@@ -69,6 +69,7 @@ async function statusOfSocket(url: string, headers: Record<string, string>, ...p
 const address = (): string => access.address(dashboard.url);
 const inCluster = (path: string): string => `${dashboard.url}/cluster${path}`;
 const note = '/api/v1/namespaces/default/configmaps/note';
+const rehearsal = '/rehearsal?node=node-0';
 
 describe('access', () => {
   test('the token of the address becomes a cookie that scripts and other sites cannot use', async () => {
@@ -105,7 +106,7 @@ describe('access', () => {
   test('neither the cookie nor the key opens anything alone', async () => {
     const { cookie, 'x-wherry-session-key': key } = session;
     for (const half of [{ cookie }, { 'x-wherry-session-key': key }, { ...session, 'x-wherry-session-key': 'wrong' }]) {
-      for (const path of [note, '/apiservers']) expect((await open(inCluster(path), half)).status).toBe(401);
+      for (const path of [note, '/apiservers', rehearsal]) expect((await open(inCluster(path), half)).status).toBe(401);
       expect(await statusOfSocket(inCluster(note), half)).toBe(401);
     }
     expect((await open(dashboard.url, { cookie })).body).not.toContain(key);
@@ -116,7 +117,7 @@ describe('access', () => {
     'another spelling of the path is checked too: %s',
     async (prefix) => {
       const { port } = new URL(dashboard.url);
-      for (const rest of ['/apiservers', note]) {
+      for (const rest of ['/apiservers', note, rehearsal]) {
         const statusWith = async (headers: Record<string, string>): Promise<unknown> => {
           const [response] = await once(
             get({ host: '127.0.0.1', port, path: prefix + rest, headers, agent: false }),
@@ -307,6 +308,38 @@ describe('the cluster', () => {
   });
 });
 
+describe('a rehearsal', () => {
+  test.for([{ origin: 'http://other.example' }, { host: 'other.example' }, { 'sec-fetch-dest': 'document' }])(
+    'is refused with the header %o',
+    async (header) => {
+      expect((await open(inCluster(rehearsal), Object.assign({}, session, header))).status).toBe(403);
+    },
+  );
+
+  test('needs a node', async () => {
+    expect((await open(inCluster('/rehearsal'), session)).status).toBe(400);
+  });
+
+  test('runs alone, until its request closes or it fails', async () => {
+    const reading = Promise.withResolvers<AbortSignal>();
+    const raw = vi.spyOn(client, 'raw').mockRejectedValue(new Error('the cluster is away'));
+    onTestFinished(() => raw.mockRestore());
+    raw.mockImplementationOnce(async ({ signal }) => {
+      reading.resolve(signal!);
+      await once(signal!, 'abort');
+      throw signal!.reason;
+    });
+    const first = get(inCluster(rehearsal), { headers: session, agent: false });
+    const signal = await reading.promise;
+    expect((await open(inCluster(rehearsal), session)).status).toBe(429);
+    first.destroy();
+    await Promise.all([once(first, 'error'), once(signal, 'abort')]);
+    const failure = { status: 500, body: 'the cluster is away\n' };
+    expect(await open(inCluster(rehearsal), session)).toMatchObject(failure);
+    expect(await open(inCluster(rehearsal), session)).toMatchObject(failure);
+  });
+});
+
 describe('with a login', () => {
   let server: DashboardServer;
   let anonymous: RestClient;
@@ -357,6 +390,7 @@ describe('with a login', () => {
       message: expect.stringContaining('system:serviceaccount:default:reader'),
     });
     expect((await open(server.url, session)).body).toContain('data-access="login"');
+    expect((await open(`${server.url}/cluster${rehearsal}`, session)).status).toBe(501);
     await open(
       `${server.url}/logout`,
       { cookie, 'content-type': 'application/x-www-form-urlencoded' },

@@ -6,6 +6,7 @@ import { fastify, type FastifyError, type FastifyInstance, type FastifyReply, ty
 import { Apiservers } from '../cluster/apiservers.ts';
 import { forwardRequest, maxBodyBytes } from '../cluster/forward-request.ts';
 import { forwardUpgrade, rejectUpgrade } from '../cluster/forward-upgrade.ts';
+import { Rehearsals } from '../cluster/rehearsals.ts';
 import { type Credentials, readSessionKey } from '../credential-headers.ts';
 import type { Page } from '../page/page.ts';
 import { readSource } from '../page/source-text.ts';
@@ -66,6 +67,7 @@ export async function serveDashboard(options: DashboardServerOptions): Promise<D
     if (admitted.path === '/apiservers') return reply.send({ count: apiservers.count });
     return forwardRequest(options.client, request, reply, admitted);
   });
+  addRehearsal(app, options);
   // The files are the same in every installation of this version, so they need no cookie.
   for (const prefix of filePrefixes) app.get(`${prefix}*`, (request, reply) => sendFile(page, request, reply));
   app.get(`${sourcePrefix}*`, async (request, reply) => {
@@ -79,7 +81,9 @@ export async function serveDashboard(options: DashboardServerOptions): Promise<D
   app.get('*', (request, reply) => {
     // The response to a HEAD request has no body for the key, so it must not use up the token.
     const started =
-      access.kind === 'address' && request.method === 'GET' ? access.exchange(readToken(request.raw)) : undefined;
+      access.kind === 'address' && request.method === 'GET'
+        ? access.exchange(readParameter(request.raw, 'token'))
+        : undefined;
     if (started !== undefined || access.hasCookie(request.headers.cookie)) return sendDocument(options, reply, started);
     return access.kind === 'login' ? sendLogin(page, reply) : sendLocked(page, reply);
   });
@@ -144,6 +148,30 @@ function addLogin(app: FastifyInstance, access: LoginSessions, page: Page): void
   );
 }
 
+/** Adds the path /cluster/rehearsal, which returns the report on the loss of a node. */
+function addRehearsal(app: FastifyInstance, { access, client }: DashboardServerOptions): void {
+  const rehearsals = new Rehearsals(client);
+  app.get(`${clusterPrefix}rehearsal`, { exposeHeadRoute: false }, async (request, reply) => {
+    const admitted = admitToCluster(access, request.raw);
+    if ('code' in admitted) return sendRejection(reply, admitted);
+    // A copy would exceed the memory limit of the add-on's pod, and so end the sessions of all users.
+    if (access.kind === 'login')
+      return sendRejection(reply, {
+        code: 501,
+        message: 'A shared dashboard does not rehearse. Use "wherry rehearse".',
+      });
+    const node = readParameter(request.raw, 'node');
+    if (node === '') return sendRejection(reply, { code: 400, message: 'The parameter "node" is required.' });
+    if (rehearsals.isBusy)
+      return sendRejection(reply, { code: 429, message: 'Another rehearsal is running. Try again when it has ended.' });
+    const namespace = readParameter(request.raw, 'namespace') || 'default';
+    const closed = new AbortController();
+    reply.raw.once('close', () => closed.abort());
+    const report = await rehearsals.run({ node, namespace, credentials: admitted.credentials, signal: closed.signal });
+    return reply.header('cache-control', 'no-store').send(report);
+  });
+}
+
 /** Checks the host and the origin, for requests to all paths. */
 function findRejection({ access }: DashboardServerOptions, { headers }: IncomingMessage): Rejection | undefined {
   // Each name has its own cookies, so a login under the name of another web site is useless for that site.
@@ -175,8 +203,8 @@ function pathOf({ url = '/' }: IncomingMessage): string {
   return url.split('?', 1)[0] ?? '';
 }
 
-function readToken({ url = '/' }: IncomingMessage): string {
-  return new URLSearchParams(url.split('?')[1]).get('token') ?? '';
+function readParameter({ url = '/' }: IncomingMessage, name: string): string {
+  return new URLSearchParams(url.split('?')[1]).get(name) ?? '';
 }
 
 /** Returns a field of a form that was sent. */

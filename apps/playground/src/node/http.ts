@@ -32,6 +32,8 @@ export class HttpServer extends Server {
   constructor(handler: RequestListener) {
     super();
     this.memory.listen(handler);
+    // An apiserver without a port emits its requests itself.
+    this.on('request', handler);
   }
 
   /** Answers a program of the terminal, such as curl. */

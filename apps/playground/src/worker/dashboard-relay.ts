@@ -2,6 +2,8 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { RestClient, type ClientConfig } from '@wherry/client';
 import { streamProtocols } from '@wherry/dashboard/relay-stream';
+import { readSource } from '@wherry/rehearsal/read-source';
+import type { Source } from '@wherry/rehearsal/request';
 import type { PlainResponse } from './messages.ts';
 
 interface OpenSocket {
@@ -28,6 +30,13 @@ export class DashboardRelay {
       contentType: response.headers['content-type'] ?? '',
       text: await text(response.body),
     };
+  }
+
+  readSource(nowMs: number): Promise<Source> {
+    return readSource((path, accept) => this.#client.request({ method: 'GET', path, accept }), {
+      namespace: 'default',
+      nowMs,
+    });
   }
 
   async open(id: number, path: string, protocol: string): Promise<void> {

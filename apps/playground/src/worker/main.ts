@@ -42,4 +42,9 @@ expose({
   readSocket: (id) => relay.read(id),
   writeSocket: (id, data) => relay.write(id, data),
   closeSocket: (id) => relay.close(id),
+  readSource: () => relay.readSource(cluster.clock.now().getTime()),
+  async rehearse(request) {
+    const { rehearse } = await import('@wherry/standalone/rehearse');
+    return (await rehearse(request, {})).report;
+  },
 } satisfies WorkerApi);

@@ -1,3 +1,6 @@
+import type { RehearsalReport } from '@wherry/rehearsal/report';
+import type { RehearsalRequest, Source } from '@wherry/rehearsal/request';
+
 /** The functions of the worker that the page calls. */
 export interface WorkerApi {
   /** Starts the cluster and the shell. @param database the name under which the browser keeps the data */
@@ -21,6 +24,11 @@ export interface WorkerApi {
   readSocket(id: number): Promise<string | ArrayBuffer | undefined>;
   writeSocket(id: number, data: Uint8Array): void;
   closeSocket(id: number): void;
+
+  /** Lists the objects for a rehearsal. */
+  readSource(): Promise<Source>;
+  /** Runs the copy of a rehearsal. Call it on a new worker, in place of `start`. */
+  rehearse(request: RehearsalRequest): Promise<RehearsalReport>;
 }
 
 /** The functions of the page that the worker calls. */

@@ -1,6 +1,12 @@
 import { dirname } from 'node:path';
 import { RestClient } from '@wherry/client';
-import { kubeconfigOf, laptopCapacity, startClusterWith, type Cluster } from '@wherry/standalone/for-playground';
+import {
+  kubeconfigOf,
+  laptopCapacity,
+  startClusterWith,
+  withoutKeys,
+  type Cluster,
+} from '@wherry/standalone/for-playground';
 import { stringify } from 'yaml';
 import type { PageApi } from './messages.ts';
 import { existsSync, mkdirSync, writeFileSync } from '../node/fs.ts';
@@ -14,14 +20,7 @@ declare const simulatedImages: string;
 
 /** Connections do not leave the worker, so they have no TLS, and the token is no secret. */
 const token = 'playground';
-const noKeys = { cert: '', key: '' };
-const credentials = {
-  clientCa: noKeys,
-  servingCa: 'A cluster in a browser has no certificates.\n',
-  serving: noKeys,
-  frontProxy: { ca: '', client: noKeys },
-  serviceAccountKey: undefined,
-};
+const { apiserver, credentials } = withoutKeys;
 
 /** Starts the cluster of `wherry play`, with the data of the last visit. */
 export async function startTabCluster(database: string, page: PageApi): Promise<Cluster> {
@@ -37,10 +36,10 @@ export async function startTabCluster(database: string, page: PageApi): Promise<
       store: { path: '/var/lib/wherry' },
       nodes: { count: 3, capacity: laptopCapacity },
       apiserver: {
+        ...apiserver,
         faults: limits,
         compactionRetentionBytes: maxStoreBytes / 8,
-        clientCa: undefined,
-        authentication: { requestHeader: undefined, tokenFile: `${token},kubernetes-admin,admin,system:masters` },
+        authentication: { ...apiserver.authentication, tokenFile: `${token},kubernetes-admin,admin,system:masters` },
       },
     },
     { clock, credentials, storeOptions: { dataDirectory, limits: { quotaBytes: maxStoreBytes } } },

@@ -4,6 +4,8 @@ import { storedFormOf } from '@wherry/apiserver';
 import { defaultLimits, openMemoryStore, type Operation, type Storage } from '@wherry/store';
 import type { ClusterOptions } from '../../cluster/options.ts';
 import { startClusterWith, type Cluster } from '../../cluster/start-cluster.ts';
+import { withoutKeys } from '../../cluster/without-keys.ts';
+import type { ClusterCredentials } from '../../credentials.ts';
 import { SimulatedNodes } from '../../nodes/simulated-nodes.ts';
 import { presets } from '../../runtime/presets.ts';
 import { SimulatedClock } from '../../time/cluster-clock.ts';
@@ -68,8 +70,9 @@ export function objectsOf({ values }: CopyState): Objects {
 
 /** Starts a copy without any socket, whose time passes only in `clock.advance`. */
 export function startCopy(original: Original, state: CopyState, signal: AbortSignal): Promise<Copy> {
-  const options = { sockets: false, controllers: { names: playingControllers } };
-  return start(original, state, [], options, { clock: SimulatedClock.frozenAt(state.nowMs), signal });
+  const { apiserver, credentials } = withoutKeys;
+  const options = { sockets: false, apiserver, controllers: { names: playingControllers } };
+  return start(original, state, [], options, { clock: SimulatedClock.frozenAt(state.nowMs), signal, credentials });
 }
 
 /** Starts a copy for the user, with a port on 127.0.0.1 and in real time. */
@@ -86,7 +89,7 @@ async function start(
   state: CopyState,
   lostNodes: readonly string[],
   options: ClusterOptions,
-  parts: { readonly clock: SimulatedClock; readonly signal?: AbortSignal },
+  parts: { readonly clock: SimulatedClock; readonly signal?: AbortSignal; readonly credentials?: ClusterCredentials },
 ): Promise<Copy> {
   await using resources = new AsyncDisposableStack();
   const storage = resources.use(await openMemoryStore({}));
@@ -95,6 +98,7 @@ async function start(
     ...options,
     nodes: { count: 0, pods: original.behaviour, lostAfterMs: original.nodeGraceMs },
     apiserver: {
+      ...options.apiserver,
       // The apiserver connects to no address that is simulated: no webhook, aggregated API, kubelet or pod.
       isSimulatedAddress: () => true,
       disableAdmissionPlugins: ['MutatingAdmissionWebhook', 'ValidatingAdmissionWebhook'],

@@ -1,0 +1,119 @@
+import type { ObjectRef } from '@wherry/diagnosis';
+import {
+  verdicts,
+  type Forecast,
+  type NodeVolume,
+  type PreemptedPod,
+  type Problem,
+  type RehearsalReport,
+  type Scenario,
+  type Verdict,
+} from '@wherry/rehearsal/report';
+import { describeBackup, describeStore, describeUnknown, describeVerdict } from '@wherry/rehearsal/wording';
+import { html } from 'htm/preact';
+import type { VNode } from 'preact';
+import { ObjectLink } from '../diagnosis/findings.ts';
+import { State } from '../ui/badge.ts';
+import type { Tone } from '../ui/tone.ts';
+
+const maxRows = 500;
+const tones: Readonly<Record<Verdict, Tone>> = {
+  'away-for-good': 'bad',
+  away: 'bad',
+  unknown: 'neutral',
+  degraded: 'warning',
+  unaffected: 'good',
+};
+
+/** The report on the loss of one node, with the worst first. */
+export function ReportView({ report }: { readonly report: RehearsalReport }): VNode {
+  const { scenarios, brokenBefore, gaps, assumptions } = report;
+  return html`<div class="rehearsal">
+    <${Outcome} scenario=${scenarios[0]} hasGaps=${gaps.length > 0} />
+    <${Section} title="Broken before" rows=${brokenBefore.map(problemRow)} />
+    <${Section} title="Missing from the copy" rows=${gaps.map(textRow)} />
+    <${Section} title="Assumptions" rows=${assumptions.map(textRow)} />
+  </div>`;
+}
+
+function Outcome({ scenario, hasGaps }: { readonly scenario: Scenario; readonly hasGaps: boolean }): VNode {
+  const { forecasts, store, volumes, preempted, notes } = scenario;
+  const affected = forecasts.filter(({ verdict }) => verdict !== 'unaffected');
+  const unaffected = forecasts.filter(({ verdict }) => verdict === 'unaffected');
+  return html`<p class="verdict-counts" role="status">
+      ${forecasts.length === 0 ? 'The copy has no running workloads.' : verdicts.map((verdict) => countOf(forecasts, verdict))}
+      ${hasGaps && html`<span class="muted">The copy lacks parts of the cluster.</span>`}
+    </p>
+    ${store && html`<p class=${store.hasMajority ? 'notice' : 'notice notice-error'}>${describeStore(store)}</p>`}
+    ${notes.map((note) => html`<p class="notice">${note}</p>`)}
+    ${affected.length > 0 && html`<section class="findings" aria-label="Affected"><${List} rows=${affected.map(forecastRow)} /></section>`}
+    <${Section} title="Data that exists only on this node" rows=${volumes.map(volumeRow)} isOpen />
+    <${Section} title="Preempted pods" rows=${preempted.map(preemptedRow)} isOpen />
+    <${Section} title="Unaffected" rows=${unaffected.map(({ object }) => html`<li>${nameOf(object)}</li>`)} />`;
+}
+
+interface SectionProps {
+  readonly title: string;
+  readonly rows: readonly VNode[];
+  readonly isOpen?: boolean;
+}
+
+function Section({ title, rows, isOpen = false }: SectionProps): VNode | null {
+  if (rows.length === 0) return null;
+  return html`<details open=${isOpen} aria-label=${title}>
+    <summary>${title} <span class="count">(${rows.length})</span></summary>
+    <${List} rows=${rows} />
+  </details>`;
+}
+
+function List({ rows }: { readonly rows: readonly VNode[] }): VNode {
+  return html`<ul>${rows.slice(0, maxRows)}</ul>
+    ${rows.length > maxRows && html`<p class="muted">and ${rows.length - maxRows} more, which the command prints with <code>-o json</code></p>`}`;
+}
+
+function countOf(forecasts: readonly Forecast[], verdict: Verdict): VNode | null {
+  const count = forecasts.filter((forecast) => forecast.verdict === verdict).length;
+  if (count === 0) return null;
+  const label = verdict === 'away' ? 'away for a while' : verdict.replaceAll('-', ' ');
+  return html`<${State} text=${`${count} ${label}`} tone=${tones[verdict]} />`;
+}
+
+function forecastRow(forecast: Forecast): VNode {
+  const { object, verdict, pods, cause, prevention } = forecast;
+  const counts = `serving pods: ${pods.before} before, ${pods.lowest} at worst, ${pods.after} after`;
+  return html`<li class=${`finding forecast-${tones[verdict]}`}>
+    <p class="finding-head">
+      <${State} text=${describeVerdict(forecast)} tone=${tones[verdict]} />
+      ${nameOf(object)}
+      ${verdict !== 'unknown' && pods.before > 0 && html`<span class="muted pod-counts">${counts}</span>`}
+    </p>
+    ${verdict === 'unknown' && html`<p>${describeUnknown(forecast)}</p>`}
+    ${cause && html`<p>${cause}</p>`}
+    ${prevention && advice('How to prevent it', prevention)}
+  </li>`;
+}
+
+function problemRow({ object, cause, prevention }: Problem): VNode {
+  return html`<li class="finding">${nameOf(object)}: ${cause}${prevention && advice('Repair', prevention)}</li>`;
+}
+
+function volumeRow(volume: NodeVolume): VNode {
+  const { object, hostPath } = volume;
+  return html`<li>${nameOf(object)}${hostPath && html`, hostPath <code>${hostPath}</code>`}: ${describeBackup(volume)}</li>`;
+}
+
+function preemptedRow({ object, node }: PreemptedPod): VNode {
+  return html`<li>${nameOf(object)}, on ${node}</li>`;
+}
+
+function textRow(text: string): VNode {
+  return html`<li>${text}</li>`;
+}
+
+function advice(title: string, commands: string): VNode {
+  return html`<details><summary>${title}</summary><pre><code>${commands}</code></pre></details>`;
+}
+
+function nameOf(object: ObjectRef): VNode {
+  return html`<span><${ObjectLink} object=${object} />${object.namespace && html`<span class="muted"> in ${object.namespace}</span>`}</span>`;
+}

@@ -28,15 +28,16 @@ export async function runRehearsal(
   request: RehearsalRequest,
   { signal, onProgress }: ProgramOptions,
 ): Promise<ProgramResult & { readonly ended: Promise<void> }> {
+  signal.throwIfAborted();
   const child = fork(programPath('rehearse'), {
     execArgv: [],
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-    signal,
   });
   const { promise, resolve, reject } = Promise.withResolvers<ProgramResult>();
-  const ended = new Promise<void>((end) => child.once('close', () => end()));
+  const ended = new Promise<void>((end) => child.once('exit', () => end()));
   child.on('error', reject);
+  signal.addEventListener('abort', () => reject(signal.reason), { once: true });
   child.once('close', (code, by) =>
     reject(new Error(`the copy has ended unexpectedly (${by ?? `exit code ${code}`})`)),
   );
@@ -46,10 +47,15 @@ export async function runRehearsal(
     else resolve(message);
   });
   child.send(request);
-  const timer = setTimeout(() => reject(new Error('the copy did not finish in time')), request.timeoutMs + overtimeMs);
+  const timer = setTimeout(
+    () => reject(new Error('the copy did not finish within its timeout')),
+    request.timeoutMs + overtimeMs,
+  );
   try {
     const result = await promise;
     if (result.kept === undefined) child.kill();
+    // On Windows, a signal would leave the kubeconfig of the copy behind.
+    else signal.addEventListener('abort', () => child.connected && child.disconnect(), { once: true });
     return { ...result, ended };
   } catch (error) {
     child.kill('SIGKILL');

@@ -33,7 +33,7 @@ test('a list that never ends is an error', async () => {
 
 test('values and the output of programs are dropped', async () => {
   const metadata = { name: 'a' };
-  const withValues = { metadata: { name: 'a', annotations: { applied: 'sesame' } }, data: { key: 'sesame' } };
+  const withValues = { metadata: { name: 'a', annotations: { applied: 'sesame' } }, data: { key: 'sesame00' } };
   const lists = {
     secrets: [withValues],
     configmaps: [withValues],

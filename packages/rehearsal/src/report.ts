@@ -20,6 +20,8 @@ export interface Scenario {
   readonly nodes: readonly string[];
   /** One for each workload and for each Service with a selector, the worst first. */
   readonly forecasts: readonly Forecast[];
+  /** Whether the store has lost its majority, or no apiserver is left. */
+  readonly isApiAway: boolean;
   /** Set if the lost or drained nodes run members of the store. */
   readonly store?: StoreMajority | undefined;
   readonly volumes: readonly NodeVolume[];

@@ -1,5 +1,5 @@
 import type { ConfigMap, Event, Pod, Secret } from '@wherry/api';
-import type { KubeObject } from '@wherry/apimachinery';
+import { isConfigMapKey, isMap, type KubeObject } from '@wherry/apimachinery';
 
 /** Events with these reasons quote the output of a program. */
 const quotingReasons = new Set(['Unhealthy', 'ProbeWarning', 'FailedPostStartHook', 'FailedPreStopHook']);
@@ -18,12 +18,42 @@ export function withoutValues(object: KubeObject): KubeObject {
   return object;
 }
 
-/** Keeps only the keys of a Secret in a manifest. It loses its type, because some types need valid values. */
+/**
+ * Keeps only the keys of a Secret in a manifest. It loses its type, because some types need valid values.
+ * @throws {Error} if the Secret is malformed. The message quotes nothing, because a value may be in any place.
+ */
 export function manifestWithoutValues(object: KubeObject): KubeObject {
-  const { kind, apiVersion, metadata, data, stringData } = object as Secret;
-  if (kind !== 'Secret' || apiVersion !== 'v1') return object;
-  const { annotations: _, ...kept } = metadata;
-  return { kind, apiVersion, metadata: kept, data: emptyValues(data, stringData) } as Secret;
+  const { kind, apiVersion, metadata, data, stringData, type: _, immutable: __, ...others } = object as Secret;
+  if (kind !== 'Secret' || apiVersion?.includes('.')) return object;
+  const { name, namespace } = metadata;
+  const refuse = (problem: string): never => {
+    throw new Error(`the Secret ${JSON.stringify(name)} is invalid: ${problem}`);
+  };
+  if (Object.keys(others).length > 0) refuse('it has an unknown field');
+  if (![data, stringData].every(hasValidEntries))
+    refuse('data and stringData must have valid keys, and strings as values');
+  if (!Object.values(data ?? {}).every(isBase64)) refuse('a value in data is not base64');
+  const hook = metadata.annotations?.['helm.sh/hook'];
+  const annotations = hook === undefined ? undefined : { 'helm.sh/hook': hook };
+  return {
+    kind,
+    apiVersion,
+    metadata: { name, namespace, annotations },
+    data: emptyValues(data, stringData),
+  } as Secret;
+}
+
+function hasValidEntries(given: unknown): boolean {
+  const map = given ?? {};
+  return (
+    isMap(map) &&
+    Object.entries(map).every(([key, value]) => isConfigMapKey(key).length === 0 && typeof (value ?? '') === 'string')
+  );
+}
+
+function isBase64(value: string | null): boolean {
+  const text = (value ?? '').replaceAll(/[\r\n]/g, '');
+  return text.length % 4 === 0 && /^[A-Za-z\d+/]*={0,2}$/.test(text);
 }
 
 function emptyValues(...maps: (object | undefined)[]): Record<string, string> {

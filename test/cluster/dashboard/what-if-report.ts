@@ -43,6 +43,7 @@ export const fullReport: RehearsalReport = {
   scenarios: [
     {
       action: 'lose',
+      isApiAway: true,
       nodes: ['node-0'],
       forecasts,
       store: { members: 2, left: 1, hasMajority: false },

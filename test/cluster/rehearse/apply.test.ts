@@ -86,3 +86,42 @@ test('an Ingress without its Service is a problem of the manifest', async () => 
   const { newProblems } = await play(applying(object('networking.k8s.io/v1', 'Ingress', { spec })));
   expect(newProblems).toMatchObject([{ object: { kind: 'Ingress' }, cause: expect.stringContaining('absent') }]);
 });
+
+test('a DaemonSet whose new pods do not fit is stuck, although its old pods serve', async () => {
+  const spec = { updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } };
+  const { play } = await startSource([workload('DaemonSet', { spec })]);
+  const { of } = await play(applying(workload('DaemonSet', { spec, ...withCpu('100') })));
+  expect(of['daemonset/web']).toMatchObject({ verdict: 'degraded', recovers: false });
+});
+
+test('a finished Job cannot change, unless it is a hook', async () => {
+  const { play } = await startSource([workload('Job')]);
+  const changed = workload('Job', next);
+  await expect(play(applying(changed))).rejects.toThrow('field is immutable');
+  changed.metadata.annotations = { 'helm.sh/hook': 'pre-upgrade' };
+  const unnamed = { ...workload('Job', withCpu('100')), metadata: { name: '', generateName: 'large-' } };
+  const { forecasts } = await play(applying(changed, unnamed));
+  expect(forecasts.map(({ verdict }) => verdict)).toEqual(['away-for-good', 'unaffected']);
+});
+
+test('a chart may have a new namespace, a repeated variable, and a Service without replicas', async () => {
+  const { play } = await startSource([]);
+  const env = ['1', '2'].map((value) => ({ name: 'LEVEL', value }));
+  const objects = [
+    deployment('web', { container: { env } }),
+    deployment('idle', { spec: { replicas: 0 } }),
+    service('idle'),
+  ];
+  const { forecasts, notes } = await play({ action: 'apply', namespace: 'shop', objects });
+  expect(forecasts.map(({ verdict }) => verdict)).toEqual(['unaffected', 'unaffected', 'unaffected']);
+  expect(notes).toEqual([expect.stringContaining('namespace shop does not exist')]);
+});
+
+test('a manifest that adds a missing Secret repairs the pods that wait for it', async () => {
+  const { play } = await startSource([deployment('web', withSecret('web', 'key'))]);
+  const secret = object('v1', 'Secret', { stringData: { key: 'x' } });
+  const { of } = await play(
+    applying(secret, deployment('web', { ...withSecret('web', 'key'), spec: { replicas: 2 } })),
+  );
+  expect(of['deployment/web']?.pods.after).toBe(2);
+});

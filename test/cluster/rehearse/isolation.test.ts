@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { programPath } from '@wherry/bundle/program-path';
@@ -82,4 +82,22 @@ test('a kept copy has the state after the change and a dashboard, and connects t
   expect(connections, 'the real cluster calls its webhook').toBeGreaterThan(0);
   child.kill('SIGKILL');
   await eventually('the copy has ended with the command', () => !existsSync(ofCopy));
+});
+
+test('neither a malformed Secret nor a verbose log shows a value', async () => {
+  const { wherry, folder } = await startSource([]);
+  const secret = 'apiVersion: v1\nkind: Secret\nmetadata: {name: a}\n';
+  const bodies = [
+    'stringData: {a: *sesame}',
+    'stringData: {a:sesame}',
+    'data: {a: sesame!}',
+    'stringdata: {a: sesame}',
+  ];
+  for (const text of ['PASSWORD=sesame', ...bodies.map((body) => secret + body)]) {
+    writeFileSync(join(folder, 'secret.yaml'), text);
+    expect
+      .soft(await wherry('rehearse', 'apply', '-f', 'secret.yaml'), text)
+      .toEqual({ code: 1, out: '', err: expect.not.stringContaining('sesame') });
+  }
+  expect((await wherry('rehearse', '-v=8')).err).toMatch(/^error: -v must be below 8/);
 });

@@ -88,3 +88,23 @@ test('a drain follows a budget pod by pod, and names its flags', async () => {
   expect(of['deployment/web']?.degradedSeconds).toBeGreaterThanOrEqual(240);
   expect([blockers, notes]).toEqual([[], ['The drain needs --ignore-daemonsets.']]);
 });
+
+test('nothing is replaced without the last apiserver, even if etcd runs elsewhere', async () => {
+  const { play, wherry } = await startSource([deployment('web')]);
+  await wherry('label', 'node', 'node-0', 'node-role.kubernetes.io/control-plane=');
+  await wherry('label', 'node', 'node-1', 'node-role.kubernetes.io/etcd=');
+  expect(await play(loss)).toMatchObject({ isApiAway: true, forecasts: [{ verdict: 'away-for-good' }] });
+});
+
+test('a full quota only delays the replacement of a lost pod', async () => {
+  const quota = object('v1', 'ResourceQuota', { spec: { hard: { pods: '1' } } });
+  const { play } = await startSource([quota, deployment('web', { pod: { terminationGracePeriodSeconds: 120 } })]);
+  expect((await play(loss)).of['deployment/web']?.awaySeconds).toBeGreaterThan(470);
+});
+
+test('the pod of a StatefulSet gets a new ephemeral volume after a drain', async () => {
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  const volumes = [{ name: 'cache', ephemeral: { volumeClaimTemplate: { spec } } }];
+  const { play } = await startSource([workload('StatefulSet', { pod: { volumes } })]);
+  expect((await play(drain)).of['statefulset/web']?.verdict).toBe('away');
+});

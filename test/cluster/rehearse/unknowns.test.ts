@@ -1,7 +1,7 @@
 import { controllerRevisions, deployments, statefulSets, type StatefulSet } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { claim, deployment, object, service, webhook, withClaim, withCpu, workload } from './parts.ts';
-import { applying, listed, loss, startSource } from './source-cluster.ts';
+import { claim, deployment, object, service, webhook, withClaim, withCpu, withSecret, workload } from './parts.ts';
+import { applying, drain, listed, loss, startSource } from './source-cluster.ts';
 
 test('a verdict that depends on a program outside of the copy is unknown, with its name', async () => {
   const volume = {
@@ -47,7 +47,7 @@ test('a verdict that depends on a program outside of the copy is unknown, with i
     'deployment/plain': { verdict: 'away' },
     'deployment/filler': { verdict: 'unaffected' },
   });
-  expect(gaps).toEqual([expect.stringMatching(/^The copy runs without .*inject\.example\.com/)]);
+  expect(gaps).toContain('The copy runs without the webhook inject.example.com.');
 });
 
 test('a new claim depends on its provisioner', async () => {
@@ -80,4 +80,49 @@ test('objects that the copy rejects are named, and only their verdicts are unkno
     'mistyped unknown',
     'newer unknown',
   ]);
+});
+
+test('the clients of an NFS server in a pod, and the users of an attached disk, are unknown', async () => {
+  const disk = { name: 'disk', iscsi: { targetPortal: '192.0.2.9', iqn: 'iqn.2001-04.com.example:disk', lun: 0 } };
+  const { play, cluster } = await startSource([
+    deployment('nfs', { pod: { volumes: [disk] } }),
+    service('nfs', { clusterIP: '10.96.0.77' }),
+  ]);
+  const volumes = [{ name: 'files', nfs: { server: '10.96.0.77', path: '/' } }];
+  await cluster.apply([deployment('web', { pod: { nodeName: 'node-1', volumes } }), service('web')]);
+  await cluster.clock.advance('10s');
+  const { of } = await play(loss);
+  expect(of['deployment/nfs']?.dependsOn).toEqual(['the driver of iscsi volumes']);
+  for (const name of ['deployment/web', 'service/web'])
+    expect(of[name]?.dependsOn).toEqual(['the NFS server behind Service nfs, which is away']);
+});
+
+test('a drain that waits for a foreign scheduler is unknown, and not blocked', async () => {
+  const budget = object('policy/v1', 'PodDisruptionBudget', {
+    spec: { minAvailable: 1, selector: { matchLabels: { app: 'web' } } },
+  });
+  const { play } = await startSource(
+    [budget, deployment('web', { spec: { replicas: 2 }, pod: { schedulerName: 'volcano' } })],
+    {
+      scheduler: { profiles: [{ schedulerName: 'volcano' }] },
+    },
+  );
+  expect(await play(drain)).toMatchObject({
+    blockers: [],
+    notes: [expect.stringContaining('may not finish')],
+    forecasts: [{ verdict: 'unknown' }],
+  });
+});
+
+test.for([
+  ['ReplicaSet', applying(deployment('web', { container: { image: 'app:2' } }))],
+  ['Secret', applying(deployment('web', withSecret('typo', 'key')))],
+  ['PersistentVolume', { action: 'lose', nodes: ['node-1'] }],
+] as const)('a verdict that needs the forbidden kind %s is unknown', async ([kind, change]) => {
+  const { play } = await startSource([claim('data'), deployment('web', withClaim('data'))]);
+  const { of } = await play(change, ({ objects }) => ({
+    forbidden: [kind],
+    objects: objects.filter((one) => one.kind !== kind),
+  }));
+  expect(of['deployment/web']?.dependsOn).toEqual([`objects that you may not list (${kind})`]);
 });

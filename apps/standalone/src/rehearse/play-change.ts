@@ -1,5 +1,4 @@
 import { pods } from '@wherry/api';
-import type { KubeObject } from '@wherry/apimachinery';
 import { diagnose, keyOf } from '@wherry/diagnosis';
 import type { Scenario } from '@wherry/rehearsal/report';
 import { SimulatedNodes } from '../nodes/simulated-nodes.ts';
@@ -13,11 +12,9 @@ import { snapshotOf, type Original } from './copy/original.ts';
 import { stopMs } from './copy/pod-behaviour.ts';
 import { firstState, objectsOf, startCopy, type Copy, type CopyState } from './copy/start-copy.ts';
 import type { Baseline, Played } from './judge/played.ts';
-import { majorityWithout } from './judge/store-majority.ts';
+import { losesApi } from './judge/store-majority.ts';
 
-export interface PlannedChange extends Pick<Scenario, 'action' | 'nodes'> {
-  readonly manifest: readonly KubeObject[];
-}
+export type PlannedChange = Pick<Scenario, 'action' | 'nodes'>;
 
 /** Lets simulated nodes take over the pods. Each change then starts from the saved result, without repeating that. */
 export async function prepareBaseline(original: Original, signal: AbortSignal): Promise<Baseline> {
@@ -36,23 +33,23 @@ export async function playChange(
   signal: AbortSignal,
 ): Promise<Played & { readonly state: CopyState }> {
   const { original } = baseline;
-  const { action, nodes, manifest } = change;
+  const { action, nodes } = change;
   await using copy = await startCopy(original, baseline.state, signal);
   const { cluster } = copy;
   await settle(copy, 0, signal);
   const history = new PodHistory(cluster);
-  const stage = { original, cluster, history, manifest };
+  const stage = { original, cluster, history };
   const lostNodes = action === 'lose' ? nodes : [];
-  const isApiAway = majorityWithout(original, lostNodes)?.hasMajority === false;
+  const isApiAway = losesApi(original, lostNodes);
   if (action === 'lose' && !isApiAway) await loseNodes(stage, nodes);
-  if (action === 'apply') await applyManifest(stage);
+  if (action === 'apply') await applyManifest(stage, signal);
   const drain = action === 'drain' ? await drainNode(stage, nodes[0]!) : undefined;
   history.stop();
   const state = await copy.save();
   const cronJobs = isApiAway ? new Map<string, TrialRun>() : await tryCronJobs(cluster);
   const last = cronJobs.size > 0 ? await copy.save() : state;
   const observed = { records: history.records, drain, cronJobs, after: objectsOf(last), nowMs: last.nowMs };
-  return { ...change, ...observed, baseline, lostNodes, isApiAway, state };
+  return { ...change, ...observed, baseline, manifest: original.manifest, lostNodes, isApiAway, state };
 }
 
 async function settle({ cluster }: Copy, durationMs: number, signal: AbortSignal): Promise<void> {

@@ -28,9 +28,8 @@ export async function rehearse(
   };
   const manifest = change?.action === 'apply' ? prepareManifest(change.objects, change.namespace, source) : [];
   const original = describeOriginal(source, manifest);
-  takeOverFields(original, manifest);
-  const changes =
-    change?.action === 'apply' ? [{ action: change.action, nodes: [], manifest }] : plan(original, change);
+  takeOverFields(original);
+  const changes = change?.action === 'apply' ? [{ action: change.action, nodes: [] }] : plan(original, change);
   const baseline = await prepareBaseline(original, signal).catch(unlessLate);
   const scenarios: Scenario[] = [];
   let kept: Copy | undefined;
@@ -70,8 +69,8 @@ function plan(original: Original, change: Exclude<Change, { action: 'apply' }> |
     : `The cluster has ${listNames(nodeNames) || 'no nodes'}`;
   const unknown = change?.nodes.find((name) => !nodeNames.includes(name));
   if (unknown !== undefined) throw new Error(`node ${JSON.stringify(unknown)} not found. ${known}`);
-  if (change !== undefined) return [{ action: change.action, nodes: [...new Set(change.nodes)], manifest: [] }];
+  if (change !== undefined) return [{ action: change.action, nodes: [...new Set(change.nodes)] }];
   const ready = nodeNames.filter((name) => isNodeReady(objects.get(nodes, name)));
   if (ready.length === 0) throw new Error(`there is no ready node to lose. ${known}`);
-  return ready.map((name) => ({ action: 'lose', nodes: [name], manifest: [] }));
+  return ready.map((name) => ({ action: 'lose', nodes: [name] }));
 }

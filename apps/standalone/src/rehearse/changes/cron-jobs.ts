@@ -3,6 +3,7 @@ import { StatusError } from '@wherry/apimachinery';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { keyOf, type ObjectRef } from '@wherry/diagnosis';
 import type { Cluster } from '../../cluster/start-cluster.ts';
+import { withKind } from './pod-history.ts';
 import { quietMs } from './stage.ts';
 
 export interface TrialRun {
@@ -21,7 +22,7 @@ export async function tryCronJobs(cluster: Cluster): Promise<Map<string, TrialRu
   for (const cronJob of active) jobUids.set(cronJob, await createJob(cluster, cronJob));
   await clock.advance(quietMs);
   const { items } = await client.resource(pods).list({ labelSelector: 'batch.kubernetes.io/controller-uid' });
-  const podsByJob = new Map(items.map((pod) => [controllerOf(pod)?.uid, pod]));
+  const podsByJob = new Map(items.map((pod) => [controllerOf(pod)?.uid, withKind(pod)]));
   for (const [{ metadata }, uid] of jobUids) {
     const object = { kind: 'CronJob', name: metadata.name, namespace: metadata.namespace };
     runs.set(keyOf(object), { object, pod: uid === undefined ? undefined : podsByJob.get(uid) });

@@ -26,7 +26,7 @@ export class PodHistory {
     const { informer } = SimulatedNodes.stateOf(cluster.nodes).pods;
     for (const pod of informer.store.list()) {
       const spans = isServing(pod) ? [{ fromMs: -Infinity, untilMs: Infinity }] : [];
-      this.#records.set(pod.metadata.uid, { pod, isNew: false, spans, isPreempted: false });
+      this.#records.set(pod.metadata.uid, { pod: withKind(pod), isNew: false, spans, isPreempted: false });
     }
     informer.addHandler({
       onAdd: (pod) => this.#record(pod, isServing(pod)),
@@ -49,7 +49,7 @@ export class PodHistory {
     const known = this.#records.get(pod.metadata.uid);
     const record = known ?? { pod, isNew: true, spans: [], isPreempted: false };
     this.#records.set(pod.metadata.uid, record);
-    record.pod = pod;
+    record.pod = withKind(pod);
     record.isPreempted ||= getCondition(pod.status?.conditions, 'DisruptionTarget')?.reason === 'PreemptionByScheduler';
     const open = record.spans.find(({ untilMs }) => untilMs === Infinity);
     if (serves && !open) record.spans.push({ fromMs: nowMs - this.#startMs, untilMs: Infinity });
@@ -62,4 +62,9 @@ export class PodHistory {
 
 export function isServing(pod: Pod): boolean {
   return isPodReady(pod) && isPodActive(pod);
+}
+
+/** The items of a list have no kind. */
+export function withKind(pod: Pod): Pod {
+  return { ...pod, apiVersion: 'v1', kind: 'Pod' };
 }

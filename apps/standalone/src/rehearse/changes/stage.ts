@@ -1,5 +1,4 @@
 import { isPodActive, type Deployment } from '@wherry/api';
-import type { KubeObject } from '@wherry/apimachinery';
 import type { Cluster } from '../../cluster/start-cluster.ts';
 import type { Original } from '../copy/original.ts';
 import type { PodHistory } from './pod-history.ts';
@@ -9,8 +8,6 @@ export interface Stage {
   readonly original: Original;
   readonly cluster: Cluster;
   readonly history: PodHistory;
-  /** The objects that are applied, if any. */
-  readonly manifest: readonly KubeObject[];
 }
 
 /** Longer than the first back-offs of controllers, and than the time for which `why` lets a pod start. */
@@ -22,8 +19,8 @@ const maxSteps = 10_000;
  * @param act is called before each step, and may return the longest time until its next call
  */
 export async function playUntilRest(stage: Stage, act?: () => Promise<number | undefined>): Promise<void> {
-  const { cluster, history, original, manifest } = stage;
-  const minReadyMs = [...original.objects.all, ...manifest].reduce(
+  const { cluster, history, original } = stage;
+  const minReadyMs = [...original.objects.all, ...original.manifest].reduce(
     (longest, one) => Math.max(longest, 1_000 * (Number((one as Deployment).spec?.minReadySeconds) || 0)),
     0,
   );
@@ -35,7 +32,7 @@ export async function playUntilRest(stage: Stage, act?: () => Promise<number | u
     if (leftMs <= 0) return;
     await cluster.clock.advance(Math.min(leftMs, nextMs));
   }
-  throw new Error('the pods of the copy do not come to rest');
+  throw new Error('the pods of the copy did not stabilize');
 }
 
 function longestStartMs({ history, original }: Stage): number {

@@ -4,6 +4,7 @@ import {
   type PersistentVolumeClaim,
   type Pod,
   type Resource,
+  type Volume,
 } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
@@ -13,6 +14,8 @@ export interface UsedClaim {
   readonly claim: PersistentVolumeClaim;
   readonly volume: PersistentVolume | undefined;
 }
+
+export type VolumeSource = Volume | PersistentVolume['spec'];
 
 /** The built-in objects of a cluster at one time. */
 export class Objects {
@@ -48,6 +51,10 @@ export class Objects {
     const replicaSet = owner.kind === 'ReplicaSet' ? this.find(owner) : undefined;
     const deployment = replicaSet && ownerRefOf(replicaSet);
     return deployment?.kind === 'Deployment' ? deployment : owner;
+  }
+
+  volumeSourcesOf(pod: Pod): VolumeSource[] {
+    return [...(pod.spec.volumes ?? []), ...this.claimsOf(pod).flatMap(({ volume }) => volume?.spec ?? [])];
   }
 
   claimsOf(pod: Pod): UsedClaim[] {

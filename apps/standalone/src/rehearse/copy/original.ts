@@ -15,6 +15,8 @@ import { withStandIns } from './stand-ins.ts';
 export interface Original {
   readonly source: Source;
   readonly objects: Objects;
+  /** The objects that will be applied, if any. */
+  readonly manifest: readonly KubeObject[];
   readonly doubts: readonly Doubt[];
   readonly nodeNames: readonly string[];
   readonly behaviour: BehaviourOf;
@@ -29,12 +31,13 @@ export function describeOriginal(source: Source, manifest: readonly KubeObject[]
   return {
     source,
     objects,
+    manifest,
     doubts,
     nodeNames: objects
       .list(nodes)
       .map(({ metadata }) => metadata.name)
       .toSorted(),
-    behaviour: behaviourFrom(objects),
+    behaviour: behaviourFrom(objects, manifest.length > 0),
     nodeGraceMs: source.storeMembers ? 40_000 : 50_000,
     serviceRanges: serviceRangesOf(objects),
   };

@@ -9,9 +9,12 @@ const minStartMs = 1_000;
 /** A pod that became ready even later has probably been ready before. */
 const maxStartMs = 900_000;
 
-/** Lets copied pods stay as they are, and new pods start like their predecessors. */
-export function behaviourFrom(real: Objects): BehaviourOf {
-  const bound = real.list(pods).filter((pod) => pod.spec.nodeName);
+/**
+ * Lets copied pods stay as they are, and new pods start like their predecessors.
+ * @param mayRepair whether the change can bring the configuration for which a pod waits
+ */
+export function behaviourFrom(real: Objects, mayRepair: boolean): BehaviourOf {
+  const bound = real.list(pods).filter((pod) => pod.spec.nodeName && !(mayRepair && mayLackConfiguration(pod)));
   const wasReady = new Map(bound.map((pod) => [pod.metadata.uid, isPodReady(pod)]));
   const running = bound.filter((pod) => isPodActive(pod) && isNodeReady(real.get(nodes, pod.spec.nodeName)));
   const working = new Set(running.filter(isPodReady).map(revisionOf));
@@ -27,6 +30,13 @@ export function behaviourFrom(real: Objects): BehaviourOf {
     if (!revisions.has(revisionOf(pod))) return { stop, readyAfterMs };
     return { stop, exit: undefined, ready: working.has(revisionOf(pod)), readyAfterMs };
   };
+}
+
+function mayLackConfiguration({ status }: Pod): boolean {
+  const reasons = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].map(
+    ({ state }) => state?.waiting?.reason,
+  );
+  return reasons.includes('ContainerCreating') || reasons.includes('CreateContainerConfigError');
 }
 
 /** Returns a key that the pods of all revisions of a workload share. */

@@ -6,8 +6,9 @@ import {
   type ValidatingAdmissionPolicy,
 } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
+import { keyOf, refOf } from '@wherry/diagnosis';
 import { allContainers } from '@wherry/kubelet/pod-core';
-import type { Objects } from './objects.ts';
+import type { Original } from './original.ts';
 
 /** These kinds only inform the report, or the settings of the copy. */
 const readOnlyKinds = new Set([
@@ -19,20 +20,26 @@ const readOnlyKinds = new Set([
 ]);
 
 /** Without these kinds, the controller of a workload would replace pods that run. */
-const neededKinds: Readonly<Record<string, readonly string[]>> = {
+export const neededKinds: Readonly<Record<string, readonly string[]>> = {
   Deployment: ['ReplicaSet'],
   StatefulSet: ['ControllerRevision'],
   DaemonSet: ['ControllerRevision', 'Node'],
 };
 
 /** Returns the objects with which the copy starts. */
-export function selectObjects(real: Objects, forbidden: readonly string[]): KubeObject[] {
-  return real.all.filter((object) => isCopied(object, forbidden)).map(adapt);
+export function selectObjects({ objects, source, manifest }: Original): KubeObject[] {
+  // A finished Job still refuses a new template. Helm and Argo CD delete that of a hook first.
+  const jobs = new Set(manifest.filter((one) => one.kind === 'Job' && !isHook(one)).map((one) => keyOf(refOf(one))));
+  return objects.all.filter((one) => isCopied(one, source.forbidden) || jobs.has(keyOf(refOf(one)))).map(adapt);
 }
 
 /** The parameters of an admission policy are values of a ConfigMap or a custom resource, which the copy lacks. */
 export function hasParameters(policy: KubeObject): boolean {
   return (policy as ValidatingAdmissionPolicy).spec?.paramKind !== undefined;
+}
+
+function isHook({ metadata }: KubeObject): boolean {
+  return ['helm.sh/hook', 'argocd.argoproj.io/hook'].some((key) => metadata.annotations?.[key] !== undefined);
 }
 
 function isCopied(object: KubeObject, forbidden: readonly string[]): boolean {

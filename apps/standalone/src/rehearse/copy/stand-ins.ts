@@ -14,7 +14,7 @@ interface Need extends ObjectRef {
   readonly fields?: object;
 }
 
-const ampleRoom = { cpu: '1000', memory: '100Ti', pods: '250' };
+const standInCapacity = { cpu: '1000', memory: '100Ti', pods: '250' };
 
 /**
  * Completes the objects of a cluster with those that pods need, but the user may not list. The keys of a Secret are
@@ -51,7 +51,7 @@ function decoded(object: KubeObject): KubeObject {
   return resource ? decode<KubeObject>(resource.schema as never, object).object : { metadata: object.metadata };
 }
 
-function needsOf(object: KubeObject): Need[] {
+export function needsOf(object: KubeObject): Need[] {
   const { namespace } = object.metadata;
   if (!namespace) return [];
   const needs: Need[] = [{ kind: 'Namespace', name: namespace, fields: { status: { phase: 'Active' } } }];
@@ -105,6 +105,6 @@ function nodeNeeds(real: Objects, now: string): Need[] {
   const names = new Set(real.list(pods).flatMap(({ spec }) => spec.nodeName ?? []));
   return [...names].map((name, index) => {
     const facts = { ...nodeAddressesOf(index), families: [4] as const, runsPrograms: false };
-    return { kind: 'Node', name, fields: newNodeObject(name, facts, { capacity: ampleRoom }, now) };
+    return { kind: 'Node', name, fields: newNodeObject(name, facts, { capacity: standInCapacity }, now) };
   });
 }

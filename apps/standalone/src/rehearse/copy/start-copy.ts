@@ -1,4 +1,4 @@
-import { isNodeReady, nodes } from '@wherry/api';
+import { isNodeReady, nodes, pods } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { storedFormOf } from '@wherry/apiserver';
 import { defaultLimits, openMemoryStore, type Operation, type Storage } from '@wherry/store';
@@ -43,21 +43,23 @@ const playingControllers = [
   'root-ca-certificate-publisher',
   'resourcequota',
   'persistentvolume-binder',
+  'persistentvolumeclaim-protection',
   'ephemeral-volume',
   'local-path-provisioner',
   'shared-volume-provisioner',
 ].map((name) => `${name}-controller`);
+const garbageCollector = 'garbage-collector-controller';
 
 /** These nodes run no command and no probe. */
 const nodePreset = { ...presets.plain, sortsStatuses: true };
 
-export function firstState({ objects, source }: Original): CopyState {
+export function firstState(original: Original): CopyState {
   const values = new Map<string, Uint8Array>();
-  for (const object of selectObjects(objects, source.forbidden)) {
+  for (const object of selectObjects(original)) {
     for (const write of storedFormOf(builtInResourceOf(object)!, object))
       if (write.type === 'put') values.set(write.key, write.value);
   }
-  return { nowMs: source.nowMs, values };
+  return { nowMs: original.source.nowMs, values };
 }
 
 export function objectsOf({ values }: CopyState): Objects {
@@ -71,17 +73,26 @@ export function objectsOf({ values }: CopyState): Objects {
 /** Starts a copy without any socket, whose time passes only in `clock.advance`. */
 export function startCopy(original: Original, state: CopyState, signal: AbortSignal): Promise<Copy> {
   const { apiserver, credentials } = withoutKeys;
-  const options = { sockets: false, apiserver, controllers: { names: playingControllers } };
+  // The garbage collector watches all kinds, which slows the start. Only the claims of ephemeral volumes need it.
+  const hasEphemeralVolumes = original.objects
+    .list(pods)
+    .some(({ spec }) => spec.volumes?.some((one) => one.ephemeral));
+  const names = [...playingControllers, ...(hasEphemeralVolumes && hasAllOwners(original) ? [garbageCollector] : [])];
+  const options = { sockets: false, apiserver, controllers: { names } };
   return start(original, state, [], options, { clock: SimulatedClock.frozenAt(state.nowMs), signal, credentials });
 }
 
 /** Starts a copy for the user, with a port on 127.0.0.1 and in real time. */
 export function startKeptCopy(original: Original, state: CopyState, lostNodes: readonly string[]): Promise<Copy> {
   const names = ['*', '-horizontal-pod-autoscaler-controller', '-persistentvolume-attach-detach-controller'];
-  // The garbage collector would delete the objects whose owners were not copied.
-  if (original.source.forbidden.length > 0 || original.doubts.length > 0) names.push('-garbage-collector-controller');
+  if (!hasAllOwners(original)) names.push(`-${garbageCollector}`);
   const clock = new SimulatedClock(state.nowMs - Date.now());
   return start(original, state, lostNodes, { controllers: { names } }, { clock });
+}
+
+/** The garbage collector would delete the objects whose owners were not copied. */
+function hasAllOwners({ source, doubts, objects }: Original): boolean {
+  return source.forbidden.every((kind) => kind === 'Secret') && doubts.every(({ object }) => objects.find(object));
 }
 
 async function start(

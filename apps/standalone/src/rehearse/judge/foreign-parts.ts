@@ -15,6 +15,18 @@ const knownProvisioners: readonly string[] = [
   sharedVolumes.provisioner,
   'kubernetes.io/no-provisioner',
 ];
+/** Disks from before CSI, which must be detached from their old node. */
+const attachedTypes = [
+  'iscsi',
+  'fc',
+  'rbd',
+  'awsElasticBlockStore',
+  'gcePersistentDisk',
+  'azureDisk',
+  'cinder',
+  'vsphereVolume',
+  'portworxVolume',
+] as const;
 
 /** Names the programs without which a pod does not become ready in the copy. */
 export function partsThatStart(objects: Objects, pod: Pod): string[] {
@@ -34,8 +46,10 @@ export function partsThatStart(objects: Objects, pod: Pod): string[] {
 
 /** Names the drivers of a pod's volumes. The copy mounts these volumes at once. */
 export function driversOf(objects: Objects, pod: Pod): string[] {
-  const sources = [...(pod.spec.volumes ?? []), ...objects.claimsOf(pod).flatMap(({ volume }) => volume?.spec ?? [])];
-  return sources.flatMap(({ csi }) => (csi ? [`the CSI driver ${csi.driver}`] : []));
+  return objects.volumeSourcesOf(pod).flatMap((source) => {
+    if (source.csi) return [`the CSI driver ${source.csi.driver}`];
+    return attachedTypes.filter((type) => source[type]).map((type) => `the driver of ${type} volumes`);
+  });
 }
 
 /** Recognizes the two common autoscalers, also where a cloud runs them outside of the cluster. */

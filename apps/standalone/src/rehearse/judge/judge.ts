@@ -6,8 +6,9 @@ import { verdicts, type Forecast, type Scenario } from '@wherry/rehearsal/report
 import { builtInResourceOf } from '../copy/decode-source.ts';
 import { snapshotOf } from '../copy/original.ts';
 import { measureRun } from './measure.ts';
+import { notesOn } from './notes.ts';
 import type { Played, Subject } from './played.ts';
-import { findBlockers, findNewProblems, notesOn } from './problems.ts';
+import { findBlockers, findNewProblems } from './problems.ts';
 import { judgeServices } from './services.ts';
 import { majorityWithout } from './store-majority.ts';
 import { operatorOf, UnknownFinder } from './unknowns.ts';
@@ -34,25 +35,28 @@ export function judge(played: Played): Scenario {
   });
   const custom = manifest.filter((object) => builtInResourceOf(object) === undefined).map(forecastOfCustom);
   const byObject = new Map([...forecasts, ...custom].map((one) => [keyOf(one.object), one]));
+  const store = majorityWithout(baseline.original, nodes);
+  const blockers = findBlockers(played, findings, forecasts);
   return {
     action,
     nodes,
     forecasts: [...byObject.values()].toSorted(worstFirst),
-    store: majorityWithout(baseline.original, nodes),
+    isApiAway,
+    store,
     volumes: volumesOn(baseline.original, nodes),
     preempted: records
       .filter(({ isPreempted, isNew }) => isPreempted && !isNew)
-      .map(({ pod }) => ({ object: refOf({ ...pod, kind: 'Pod' }), node: pod.spec.nodeName ?? '' })),
-    blockers: findBlockers(played, findings),
+      .map(({ pod }) => ({ object: refOf(pod), node: pod.spec.nodeName ?? '' })),
+    blockers,
     newProblems: findNewProblems(played, findings),
-    notes: notesOn(played),
+    notes: notesOn(played, { store, blockers }),
   };
 }
 
 function outageOf({ after, lostNodes, baseline }: Played, { object, measure, records, newPods }: Subject): Outage {
   const served = records.filter(servedBefore);
   const realPodsOf = (some: typeof records) =>
-    some.map(({ pod }) => (baseline.original.objects.find(refOf({ ...pod, kind: 'Pod' })) ?? pod) as typeof pod);
+    some.map(({ pod }) => (baseline.original.objects.find(refOf(pod)) ?? pod) as typeof pod);
   const pods = realPodsOf(served);
   const shared = [...pods, ...newPods].flatMap((pod) => sharedClaimsOn(after, pod, lostNodes));
   return {

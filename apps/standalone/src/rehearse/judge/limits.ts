@@ -1,5 +1,5 @@
 import { horizontalPodAutoscalers, persistentVolumes, pods } from '@wherry/api';
-import { countOf, listNames, type ObjectRef } from '@wherry/diagnosis';
+import { countOf, type ObjectRef } from '@wherry/diagnosis';
 import type { Scenario } from '@wherry/rehearsal/report';
 import { hasRun } from '../changes/cron-jobs.ts';
 import { isCustom, ownerRefOf } from '../copy/objects.ts';
@@ -25,9 +25,9 @@ export function describeGaps({ original: { source, objects }, doubts, cronJobs }
     ...objects.list(pods).flatMap((pod) => [...partsThatStart(objects, pod), ...driversOf(objects, pod)]),
     ...[findNodeAutoscaler(objects) ?? []].flat(),
   ]);
-  if (parts.size > 0) gaps.push(`The copy runs without ${listNames([...parts])}.`);
+  gaps.push(...[...parts].map((part) => `The copy runs without ${part}.`));
   const failing = [...cronJobs.values()].filter((run) => !hasRun(run)).map(({ object }) => fullTitleOf(object));
-  if (failing.length > 0) gaps.push(`${listNames(failing)} cannot run in the copy even without a change.`);
+  gaps.push(...failing.map((title) => `${title} cannot run in the copy even without a change.`));
   gaps.push(...doubts.slice(0, maxDoubts).map(({ object, problem }) => `${fullTitleOf(object)} ${problem}.`));
   if (doubts.length > maxDoubts) gaps.push(`The copy differs in ${countOf(doubts.length - maxDoubts, 'more object')}.`);
   return gaps;

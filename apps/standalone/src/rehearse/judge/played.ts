@@ -47,3 +47,11 @@ export interface Subject {
   /** Only for a Service: the workloads of its pods. */
   readonly workloads?: readonly Subject[];
 }
+
+/** The parts that the copy lacks, and on which a verdict depends. */
+export interface Unknowns {
+  /** Without these, the result in the copy means nothing. */
+  readonly essential: readonly string[];
+  /** These may change the result. */
+  readonly other: readonly string[];
+}

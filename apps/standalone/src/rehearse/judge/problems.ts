@@ -1,7 +1,7 @@
 import { isPodActive, isPodReady, podDisruptionBudgets, pods } from '@wherry/api';
 import { matchesLabelSelector } from '@wherry/apimachinery';
-import { countOf, keyOf, listNames, refOf, titleOf, type Finding, type Reason } from '@wherry/diagnosis';
-import type { Problem } from '@wherry/rehearsal/report';
+import { countOf, keyOf, refOf, titleOf, type Finding, type Reason } from '@wherry/diagnosis';
+import type { Forecast, Problem } from '@wherry/rehearsal/report';
 import { isCustom } from '../copy/objects.ts';
 import type { Baseline, Played } from './played.ts';
 
@@ -30,7 +30,12 @@ export function findNewProblems({ action, baseline }: Played, findings: readonly
 }
 
 /** Explains why a drain does not finish, once for each budget. */
-export function findBlockers({ drain, after }: Played, findings: readonly Finding[]): Problem[] {
+export function findBlockers(
+  { drain, after }: Played,
+  findings: readonly Finding[],
+  forecasts: readonly Forecast[],
+): Problem[] {
+  const unknown = new Set(forecasts.filter(({ verdict }) => verdict === 'unknown').map(({ object }) => keyOf(object)));
   const blockers = new Map<string, Problem>();
   for (const { pod, refusal } of drain?.remaining ?? []) {
     const { name, namespace, labels, finalizers } = pod.metadata;
@@ -50,15 +55,12 @@ export function findBlockers({ drain, after }: Played, findings: readonly Findin
     const object = refOf(budget);
     const about = findings.filter(({ affected }) => affected.some((one) => keyOf(one) === keyOf(object)));
     const own = about.find(({ reason }) => reason === 'BudgetBlocksDrain' || reason === 'OverlappingBudgets');
+    if (own === undefined && unknown.has(keyOf(after.workloadOf(pod)))) continue;
     const waits = `${titleOf(budget)} allows no further eviction, because too few of its pods are ready.`;
     const cause = own?.cause ?? [waits, about[0]?.cause].join(' ').trim();
     blockers.set(keyOf(object), { object, cause, prevention: own?.repair });
   }
   return [...blockers.values()];
-}
-
-export function notesOn({ drain }: Played): string[] {
-  return drain?.flags.length ? [`The drain needs ${listNames(drain.flags)}.`] : [];
 }
 
 function problemOf({ chain: [object], cause }: Finding): Problem {

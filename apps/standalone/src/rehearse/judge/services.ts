@@ -1,4 +1,4 @@
-import { services, type Pod, type Service } from '@wherry/api';
+import { deployments, services, statefulSets, type Pod, type Service } from '@wherry/api';
 import { matchesEqualitySelector } from '@wherry/apimachinery';
 import { refOf } from '@wherry/diagnosis';
 import { allContainers } from '@wherry/kubelet/pod-core';
@@ -30,7 +30,8 @@ export function judgeServices(played: Played, all: readonly Subject[]): Subject[
     const spans = spansOf(played, records);
     // A manifest may mean to leave fewer pods behind a Service.
     const isAsMeant = played.action === 'apply' && workloads.every((one) => one.measure.recovers);
-    const wanted = Math.max(1, isAsMeant ? spans.filter(({ untilMs }) => untilMs === Infinity).length : before);
+    const least = members.length === 0 && isScaledToZero(played, service) ? 0 : 1;
+    const wanted = Math.max(least, isAsMeant ? spans.filter(({ untilMs }) => untilMs === Infinity).length : before);
     return [{ object, measure: measure(spans, { before, wanted }), records, newPods: [], isChanged, workloads }];
   });
 }
@@ -53,6 +54,15 @@ function indexMembers(workloads: readonly Subject[]): (service: Service) => Memb
       .toSorted((a, b) => a.length - b.length);
     return fewest.map(({ member }) => member).filter(({ pod }) => selects(service, pod));
   };
+}
+
+function isScaledToZero({ after }: Played, { metadata: { namespace }, spec: { selector = {} } }: Service): boolean {
+  return [...after.list(deployments), ...after.list(statefulSets)].some(
+    ({ metadata, spec }) =>
+      spec.replicas === 0 &&
+      metadata.namespace === namespace &&
+      matchesEqualitySelector(selector, spec.template.metadata?.labels),
+  );
 }
 
 function selects({ spec: { selector, ports = [] } }: Service, pod: Pod): boolean {

@@ -22,15 +22,22 @@ export function majorityWithout(original: Original, names: readonly string[]): S
   return { members: members.length, left, hasMajority: left > members.length / 2 };
 }
 
+/** Whether some nodes have the store's majority, or all apiservers. */
+export function losesApi(original: Original, names: readonly string[]): boolean {
+  if (majorityWithout(original, names)?.hasMajority === false) return true;
+  // Each member of Wherry's store is an apiserver.
+  if (original.source.storeMembers !== undefined) return false;
+  const controlPlanes = withRole(original.objects.list(nodes), 'control-plane').filter(isNodeReady);
+  return controlPlanes.length > 0 && controlPlanes.every(({ metadata }) => names.includes(metadata.name));
+}
+
 export function findStoreMembers({ source, objects }: Original): StoreMembers {
   const all = objects.list(nodes);
-  const withRole = (role: string) =>
-    all.filter(({ metadata }) => `node-role.kubernetes.io/${role}` in { ...metadata.labels });
   if (source.storeMembers !== undefined) {
     const named = source.storeMembers.flatMap(({ name }) => objects.get(nodes, name) ?? []);
     const nodeOf = ({ name, address }: { name: string; address: string }): Node | undefined => {
       // `wherry up` runs all its members on one machine.
-      if (address === '' || isLoopback(address)) return named[0] ?? withRole('control-plane')[0];
+      if (address === '' || isLoopback(address)) return named[0] ?? withRole(all, 'control-plane')[0];
       return (
         objects.get(nodes, name) ?? all.find(({ status }) => status?.addresses?.some((one) => one.address === address))
       );
@@ -41,7 +48,11 @@ export function findStoreMembers({ source, objects }: Original): StoreMembers {
     .list(pods)
     .filter(({ metadata }) => metadata.namespace === 'kube-system' && metadata.labels?.['component'] === 'etcd');
   if (etcdPods.length > 0) return { nodes: etcdPods.map(({ spec }) => objects.get(nodes, spec.nodeName)) };
-  const role = ['etcd', 'control-plane'].find((one) => withRole(one).length > 0);
+  const role = ['etcd', 'control-plane'].find((one) => withRole(all, one).length > 0);
   if (role === undefined) return { nodes: [], assumption: 'The control plane runs on none of the nodes.' };
-  return { nodes: withRole(role), assumption: `Each node with the role ${role} runs a member of the store.` };
+  return { nodes: withRole(all, role), assumption: `Each node with the role ${role} runs a member of the store.` };
+}
+
+function withRole(all: readonly Node[], role: string): Node[] {
+  return all.filter(({ metadata }) => metadata.labels?.[`node-role.kubernetes.io/${role}`] !== undefined);
 }

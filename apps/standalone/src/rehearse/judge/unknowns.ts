@@ -1,55 +1,34 @@
-import { claimKeysOfPod, isPodReady, type Pod } from '@wherry/api';
+import { type Pod, type Service } from '@wherry/api';
 import { keyOf, listNames, titleOf, type ObjectRef } from '@wherry/diagnosis';
 import { builtInResourceOf } from '../copy/decode-source.ts';
 import { isCustom, ownerRefOf } from '../copy/objects.ts';
 import { driversOf, findNodeAutoscaler, partsThatStart } from './foreign-parts.ts';
-import type { Played, Subject } from './played.ts';
+import type { Played, Subject, Unknowns } from './played.ts';
+import { UnseenObjects } from './unseen.ts';
+import { nfsServersOf } from './volumes.ts';
 import { findWebhooks, intercepts, type Webhook, type Write } from './webhooks.ts';
-
-/** The parts that the copy lacks, and on which a verdict depends. */
-export interface Unknowns {
-  /** Without these, the result in the copy means nothing. */
-  readonly essential: readonly string[];
-  /** These may change the result. */
-  readonly other: readonly string[];
-}
-
-/** Kinds that decide whether any new pod is created and finds a node. */
-const kindsForPods = [
-  'Namespace',
-  'ResourceQuota',
-  'LimitRange',
-  'PriorityClass',
-  'MutatingWebhookConfiguration',
-  'ValidatingWebhookConfiguration',
-];
-const kindsForClaims = ['PersistentVolumeClaim', 'PersistentVolume', 'StorageClass'];
-const none: Unknowns = { essential: [], other: [] };
 
 /** Finds the verdicts that the copy cannot give. */
 export class UnknownFinder {
   readonly #played: Played;
   readonly #webhooks: readonly Webhook[];
   readonly #autoscaler: string | undefined;
-  readonly #awayServices: ReadonlySet<string>;
-  readonly #doubted: ReadonlySet<string>;
+  readonly #awayServices: ReadonlyMap<string, Service>;
+  readonly #unseen: UnseenObjects;
   readonly #drained: ReadonlySet<string | undefined>;
 
   constructor(played: Played, services: readonly Subject[]) {
-    const { original, doubts } = played.baseline;
+    const { original } = played.baseline;
     this.#played = played;
     this.#webhooks = findWebhooks(original.objects);
     this.#autoscaler = findNodeAutoscaler(original.objects);
-    this.#awayServices = new Set(
-      services.filter((one) => one.measure.pods.lowest === 0).map((one) => keyOf(one.object)),
-    );
-    this.#doubted = new Set(doubts.map(({ object }) => keyOf(object)));
+    const away = services.filter(({ measure: { pods } }) => pods.before > 0 && pods.lowest === 0);
+    this.#awayServices = new Map(away.map(({ object }) => [keyOf(object), played.after.find(object) as Service]));
+    this.#unseen = new UnseenObjects(played);
     this.#drained = new Set(played.drain?.pods.map(({ metadata }) => metadata.uid));
   }
 
   of(subject: Subject): Unknowns {
-    // Without the API, no other program can act either.
-    if (this.#played.isApiAway) return none;
     const all = subject.workloads ? this.#ofService(subject, subject.workloads) : [this.#ofWorkload(subject)];
     return {
       essential: [...new Set(all.flatMap(({ essential }) => essential))],
@@ -63,35 +42,34 @@ export class UnknownFinder {
       other: this.#intercepting(this.#changeOf(service)),
     };
     const isAffected = service.measure.verdict !== 'unaffected' || this.#played.action !== 'lose';
-    return [own, ...(isAffected ? workloads.map((workload) => this.#ofWorkload(workload)) : [])];
+    return [own, ...workloads.map((one) => (isAffected ? this.#ofWorkload(one) : this.#ofBystander(one)))];
   }
 
   #ofWorkload(subject: Subject): Unknowns {
     const { object, measure, newPods, isChanged, records } = subject;
     const { after } = this.#played;
     const drained = records.map(({ pod }) => pod).filter(({ metadata }) => this.#drained.has(metadata.uid));
-    if (measure.verdict === 'unaffected' && !isChanged && drained.length === 0) return none;
+    if (measure.verdict === 'unaffected' && !isChanged && drained.length === 0) return this.#ofBystander(subject);
+    // Without the API, no other program can act either.
+    if (this.#played.isApiAway) return { essential: [], other: [] };
+    const unseen = this.#unseen.of(subject, drained.length > 0);
     const writes: Write[] = [
       ...this.#changeOf(subject),
-      ...newPods.map((pod) => ({ operation: 'CREATE', object: asObject(pod) }) as const),
-      ...drained.map((pod) => ({ operation: 'CREATE', object: asObject(pod), subresource: 'eviction' }) as const),
+      ...newPods.map((pod) => ({ operation: 'CREATE', object: pod }) as const),
+      ...drained.map((pod) => ({ operation: 'CREATE', object: pod, subresource: 'eviction' }) as const),
     ];
     const essential = [
       ...this.#missingController(object),
       ...newPods.flatMap((pod) => partsThatStart(after, pod)),
-      ...this.#forbidden(newPods.length > 0 ? ['Node'] : []),
-      ...this.#forbidden(newPods.some((pod) => claimKeysOfPod(pod).length > 0) ? kindsForClaims : []),
+      ...unseen.essential,
       ...(newPods.some(lacksConfiguration) ? this.#creatorsOfConfiguration(subject) : []),
     ];
     const other = [
       ...this.#intercepting(writes),
       ...newPods.flatMap((pod) => (pod.spec.nodeName ? driversOf(after, pod) : [])),
       ...(measure.recovers ? [] : this.#rescuers(subject)),
-      ...this.#forbidden([
-        ...(newPods.length > 0 ? kindsForPods : []),
-        ...(drained.length > 0 ? ['PodDisruptionBudget'] : []),
-      ]),
-      ...this.#unseen(subject),
+      ...this.#awayServers(subject),
+      ...unseen.other,
     ];
     return { essential, other };
   }
@@ -147,21 +125,17 @@ export class UnknownFinder {
     return [...new Set(custom.map(({ kind }) => `the operator of ${kind}`))];
   }
 
-  #forbidden(kinds: readonly string[]): string[] {
-    const missing = kinds.filter((kind) => this.#played.baseline.original.source.forbidden.includes(kind));
-    return missing.length === 0 ? [] : [`objects that you may not list (${missing.join(', ')})`];
+  #ofBystander(subject: Subject): Unknowns {
+    return { essential: [], other: [...this.#awayServers(subject), ...this.#unseen.ofBystander(subject)] };
   }
 
-  #unseen({ object, newPods }: Subject): string[] {
-    const { after, baseline } = this.#played;
-    const found = this.#doubted.has(keyOf(object)) ? [`${object.kind} ${object.name}, whose copy differs`] : [];
-    if (newPods.length === 0) return found;
-    if (baseline.original.source.onlyNamespace !== undefined) found.push('the pods of other namespaces');
-    const missing = baseline.doubts
-      .map((doubt) => doubt.object)
-      .filter((ref) => (ref.namespace ?? object.namespace) === object.namespace && after.find(ref) === undefined)
-      .filter(({ kind }) => ['Node', 'PodDisruptionBudget', ...kindsForPods, ...kindsForClaims].includes(kind));
-    return [...found, ...missing.map(({ kind, name }) => `${kind} ${name}, which was not copied`)];
+  #awayServers({ records }: Subject): string[] {
+    const servers = new Set(records.flatMap(({ pod }) => nfsServersOf(this.#played.after, pod)));
+    const hasAddress = ({ metadata: { name, namespace }, spec }: Service, server: string) =>
+      spec.clusterIPs?.includes(server) || `${server}.`.startsWith(`${name}.${namespace}.`);
+    return [...servers]
+      .flatMap((server) => [...this.#awayServices.values()].filter((service) => hasAddress(service, server)))
+      .map((service) => `the NFS server behind ${titleOf(service)}, which is away`);
   }
 }
 
@@ -169,12 +143,7 @@ export function operatorOf({ kind, name }: ObjectRef): string {
   return `the operator of ${kind} ${name}`;
 }
 
-/** The items of a list have no kind. */
-function asObject(pod: Pod): Pod {
-  return { ...pod, apiVersion: 'v1', kind: 'Pod' };
-}
-
 /** Nothing else keeps a simulated node from starting a container. */
 function lacksConfiguration(pod: Pod): boolean {
-  return Boolean(pod.spec.nodeName) && pod.status?.phase === 'Pending' && !isPodReady(pod);
+  return Boolean(pod.spec.nodeName) && pod.status?.phase === 'Pending';
 }

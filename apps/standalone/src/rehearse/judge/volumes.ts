@@ -11,7 +11,7 @@ import {
 } from '@wherry/api';
 import { keyOf, refOf } from '@wherry/diagnosis';
 import type { NodeVolume } from '@wherry/rehearsal/report';
-import type { Objects } from '../copy/objects.ts';
+import type { Objects, VolumeSource } from '../copy/objects.ts';
 import type { Original } from '../copy/original.ts';
 
 /** Folders that every host has. They hold no data of a workload. */
@@ -53,6 +53,15 @@ export function sharedClaimsOn(objects: Objects, pod: Pod, names: readonly strin
   return [...claimed, ...inline].flatMap(({ name, node }) => (node && names.includes(node) ? [{ name, node }] : []));
 }
 
+/** Returns the addresses or names of the NFS servers of a pod. */
+export function nfsServersOf(objects: Objects, pod: Pod): string[] {
+  return objects.volumeSourcesOf(pod).flatMap((source) => nfsServerOf(source) ?? []);
+}
+
+function nfsServerOf({ nfs, csi }: VolumeSource): string | undefined {
+  return nfs?.server ?? csi?.volumeAttributes?.['server'];
+}
+
 function homeOf(objects: Objects, volume: PersistentVolume): string | undefined {
   const terms = volume.spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
   // A disk in a zone of a cloud outlives the only node of that zone.
@@ -64,8 +73,7 @@ function homeOf(objects: Objects, volume: PersistentVolume): string | undefined 
 }
 
 function serverOf(objects: Objects, { metadata, spec }: PersistentVolume): string | undefined {
-  const address = spec.nfs?.server ?? spec.csi?.volumeAttributes?.['server'];
-  return metadata.annotations?.[sharedVolumes.nodeAnnotation] ?? nodeAt(objects, address);
+  return metadata.annotations?.[sharedVolumes.nodeAnnotation] ?? nodeAt(objects, nfsServerOf(spec));
 }
 
 function nodeAt(objects: Objects, address: string | undefined): string | undefined {

@@ -78,9 +78,15 @@ function measureChanged(played: Played, workload: KubeObject, records: readonly 
   const before = records.filter(servedBefore).length;
   if (kind === 'Job' && before === 0) return measureRun(Boolean(status?.succeeded || spec.suspend));
   const wanted = kind === 'DaemonSet' ? (status?.desiredNumberScheduled ?? 0) : (spec.replicas ?? 1);
-  const isRolledOut = (status?.updatedReplicas ?? 0) === (status?.replicas ?? 0);
-  const isRolloutStuck = kind === 'Deployment' ? !spec.paused && !isRolledOut : false;
-  return measure(spansOf(played, records), { before, wanted, isRolloutStuck });
+  return measure(spansOf(played, records), { before, wanted, isRolloutStuck: hasOldPods(workload) });
+}
+
+/** Only these kinds start new pods first, and so can be stuck with all their pods. */
+function hasOldPods(workload: KubeObject): boolean {
+  const { kind, spec, status } = workload as Deployment & DaemonSet;
+  if (kind === 'Deployment') return !spec.paused && (status?.updatedReplicas ?? 0) < (status?.replicas ?? 0);
+  if (kind !== 'DaemonSet' || spec.updateStrategy?.type === 'OnDelete') return false;
+  return (status?.updatedNumberScheduled ?? 0) < (status?.desiredNumberScheduled ?? 0);
 }
 
 function judgeCronJobs(played: Played): Subject[] {

@@ -11,7 +11,7 @@ test.for([
   ['an outage', only('away'), 'away-for-good', 0],
   ['a stuck rollout', { action: 'apply', ...only('degraded', false) }, 'away-for-good', 2],
   ['a blocked drain', { action: 'drain', blockers: [{}] }, 'away-for-good', 2],
-  ['a lost majority', withoutMajority, 'away-for-good', 2],
+  ['a lost majority', { isApiAway: true, ...withoutMajority }, 'away-for-good', 2],
   ['the drain of the only control plane', { action: 'drain', ...withoutMajority }, 'away', 0],
   ['an unknown verdict', only('unknown'), 'away', 3],
 ] as const)('the exit code for %s', ([, parts, threshold, code]) => {

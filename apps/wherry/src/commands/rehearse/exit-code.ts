@@ -14,8 +14,8 @@ export function exitCodeOf(
   return isOpen || notRehearsed.length > 0 ? 3 : 0;
 }
 
-function hasFinding({ action, forecasts, store, blockers, newProblems }: Scenario, threshold: Threshold): boolean {
-  if (blockers.length > 0 || newProblems.length > 0 || (action === 'lose' && store?.hasMajority === false)) return true;
+function hasFinding({ action, forecasts, isApiAway, blockers, newProblems }: Scenario, threshold: Threshold): boolean {
+  if (blockers.length > 0 || newProblems.length > 0 || isApiAway) return true;
   const failing: readonly string[] = thresholds.slice(thresholds.indexOf(threshold));
   const isStuck = ({ verdict, recovers }: Forecast): boolean =>
     action === 'apply' && verdict !== 'unknown' && !recovers;

@@ -53,19 +53,22 @@ export function formatOverview(report: RehearsalReport): string {
       isDegraded ? 'Workloads and Services that keep some of their pods are not listed.\n' : '',
       `For all verdicts, their causes and their prevention, run: wherry rehearse lose ${rows[0]?.[0] ?? safe[0]}\n`,
     ].join(''),
-    notRehearsed.length > 0 ? paragraph(`Not rehearsed, because --timeout was over: ${listNames(notRehearsed)}.`) : '',
+    notRehearsed.length > 0 ? paragraph(`Not rehearsed, because --timeout expired: ${listNames(notRehearsed)}.`) : '',
     ...closingParts(report),
   ]);
 }
 
-function failuresOf({ store, forecasts, volumes }: Scenario): string[][] {
+function failuresOf({ isApiAway, store, forecasts, volumes }: Scenario): string[][] {
   const causeOf = ({ dependsOn, reason = '' }: Forecast): string =>
     dependsOn ? `depends on ${dependsOn[0]}${dependsOn.length > 1 ? ', and more' : ''}` : reason;
   const backupOf = ({ backup }: NodeVolume): string =>
     backup ? `its backup is ${humanDuration(backup.ageSeconds * 1_000)} old` : 'no backup is known';
-  const members = `${store?.left} of ${countOf(store?.members ?? 0, 'store member')} left`;
+  const members =
+    store?.hasMajority === false
+      ? `${store.left} of ${countOf(store.members, 'store member')} left`
+      : 'no control plane left';
   return [
-    ...(store?.hasMajority === false ? [['', 'the API', 'away for good', members]] : []),
+    ...(isApiAway ? [['', 'the API', 'away for good', members]] : []),
     ...forecasts.filter(isAway).map((one) => [...objectCells(one.object), describeVerdict(one), causeOf(one)]),
     ...volumes.map((one) => [...objectCells(one.object), `${one.hostPath ?? 'its data'} is lost`, backupOf(one)]),
   ];
@@ -79,7 +82,7 @@ function isAway({ verdict, pods }: Forecast): boolean {
 function explain(affected: readonly Forecast[]): string[] {
   const explained = affected.map((one) => ({ ...one, unknown: one.dependsOn && describeUnknown(one) }));
   const groups = Map.groupBy(explained, ({ unknown, cause, prevention }) => [unknown, cause, prevention].join('\n'));
-  return [...groups.values()].map((alike) => details(listNames(alike.map(({ object }) => nameOf(object))), alike[0]!));
+  return [...groups.values()].map((alike) => details(alike.map(({ object }) => nameOf(object)).join(', '), alike[0]!));
 }
 
 function details(

@@ -32,7 +32,7 @@ const flags = {
   recursive: bool('For apply: read the subfolders of folders too', false, { short: 'R' }),
   output: string('Output format. One of: (json).', '', { short: 'o' }),
   'fail-on': string('The mildest verdict that gives the exit code 2: degraded, away or away-for-good', 'away'),
-  timeout: duration('The time for all rehearsals. Nodes that do not fit are named.', 300_000),
+  timeout: duration('The time limit for all rehearsals. Skipped nodes are listed.', 300_000),
   keep: bool('Leave the copy running afterwards, and open its dashboard'),
   'no-browser': bool('With --keep: print the address of the dashboard, and do not open it in a browser'),
 };
@@ -66,6 +66,8 @@ helm template shop ./chart -n shop | wherry rehearse apply -n shop -f - -o json`
     if (!['', 'json'].includes(given.output)) throw new UsageError('--output must be json');
     if (given.timeout <= 0 || given.timeout > maxTimeoutMs)
       throw new UsageError('--timeout must be above 0, and at most 24h');
+    if ((session.flags.v ?? 0) >= 8)
+      throw new UsageError('-v must be below 8, because the bodies of responses can contain secrets');
     const change = await readChange(invocation);
     const { get, nowMs } = await openReader(invocation);
     const manifest = change?.action === 'apply' ? change.objects : [];
@@ -83,9 +85,8 @@ helm template shop ./chart -n shop | wherry rehearse apply -n shop -f - -o json`
       const code = exitCodeOf(report, threshold);
       if (code !== 0) throw new SilentExit(code);
     } catch (error) {
-      throw error instanceof SilentExit || io.signal.aborted
-        ? error
-        : new CliError(plainText((error as Error).message));
+      if (io.signal.aborted) return;
+      throw error instanceof SilentExit ? error : new CliError(plainText((error as Error).message));
     } finally {
       stop.abort();
     }
@@ -98,7 +99,9 @@ async function readChange({ args, flags: given, io, session }: Invocation<typeof
     throw new UsageError(`expected lose, drain or apply, not ${JSON.stringify(action)}`);
   if (action === 'apply') {
     if (given.filename.length === 0 || names.length > 0) throw new UsageError('apply needs its manifests as -f FILE');
-    const manifests = await readManifests(given.filename, { recursive: given.recursive, verb: 'apply' }, io);
+    const manifests = await readManifests(given.filename, { recursive: given.recursive, verb: 'apply' }, io).catch(
+      throwWithoutQuote,
+    );
     const objects = manifests.map(({ object }) => manifestWithoutValues(object as KubeObject));
     return { action, objects, namespace: await session.namespace() };
   }
@@ -107,6 +110,11 @@ async function readChange({ args, flags: given, io, session }: Invocation<typeof
   if (action === 'drain' && names.length !== 1) throw new UsageError('drain needs the name of one node');
   const nodes = names.map((name) => name.replace(/^nodes?\//, ''));
   return action === 'lose' || action === 'drain' ? { action, nodes } : undefined;
+}
+
+/** The messages of the parser quote the manifest, which may be a Secret. */
+function throwWithoutQuote({ message }: Error): never {
+  throw new CliError(message.replace(/(must be a map|error converting YAML to JSON(: yaml: line \d+)?).*/s, '$1'));
 }
 
 /** Serves the dashboard of the copy until the user stops the command. */

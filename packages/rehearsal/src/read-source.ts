@@ -27,7 +27,7 @@ const parallelLists = 4;
 
 /** Lists the objects that a rehearsal needs. @throws {Error} if pods may not be listed, or a request fails */
 export async function readSource(get: Get, { namespace, nowMs, manifest = [] }: SourceOptions): Promise<Source> {
-  const { store } = (await get('/version?store=true')) as { store?: StoreIdentity };
+  const { store, compiler } = (await get('/version?store=true')) as { store?: StoreIdentity; compiler?: string };
   const onlyNamespace = await findScope(get, namespace);
   const applied = new Set(manifest.map(({ kind, metadata }) => `${kind}/${metadata.name}`));
   const hasOtherKinds = manifest.some(({ apiVersion }) => listedKinds.every((one) => one.apiVersion !== apiVersion));
@@ -57,7 +57,14 @@ export async function readSource(get: Get, { namespace, nowMs, manifest = [] }: 
     (ms, { metadata }) => Math.max(ms, Date.parse(metadata.creationTimestamp ?? '') || 0),
     nowMs,
   );
-  return { nowMs: newestMs, objects, forbidden: forbidden.toSorted(), onlyNamespace, storeMembers: store?.members };
+  return {
+    nowMs: newestMs,
+    isWherry: compiler === 'node',
+    objects,
+    forbidden: forbidden.toSorted(),
+    onlyNamespace,
+    storeMembers: store?.members,
+  };
 }
 
 /** Returns the namespace, unless the user may list all pods. */

@@ -4,6 +4,7 @@ import type { KubeObject, StoreIdentity } from '@wherry/apimachinery';
 export interface Source {
   /** The time of the cluster. */
   readonly nowMs: number;
+  readonly isWherry: boolean;
   /** Objects with their `kind` and `apiVersion`. */
   readonly objects: readonly KubeObject[];
   /** Kinds that the user may not list. */

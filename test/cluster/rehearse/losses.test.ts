@@ -21,8 +21,8 @@ test('the time away is that of the detection, the toleration, and the earlier st
     const ready = readyCondition({ status })!;
     status!.startTime = new Date(Date.parse(ready.lastTransitionTime!) - 200_000).toISOString();
   });
-  expect(of['deployment/slow']?.awaySeconds).toBeGreaterThanOrEqual(50 + 300 + 200);
-  expect(of['deployment/slow']?.awaySeconds).toBeLessThan(60 + 300 + 200);
+  expect(of['deployment/slow']?.awaySeconds).toBeGreaterThanOrEqual(40 + 300 + 200);
+  expect(of['deployment/slow']?.awaySeconds).toBeLessThan(50 + 300 + 200);
   expect(of['deployment/patient']?.awaySeconds).toBeGreaterThan(7_200);
   expect(of['deployment/stays']?.verdict).toBe('away-for-good');
 });
@@ -99,7 +99,7 @@ test('nothing is replaced without the last apiserver, even if etcd runs elsewher
 test('a full quota only delays the replacement of a lost pod', async () => {
   const quota = object('v1', 'ResourceQuota', { spec: { hard: { pods: '1' } } });
   const { play } = await startSource([quota, deployment('web', { pod: { terminationGracePeriodSeconds: 120 } })]);
-  expect((await play(loss)).of['deployment/web']?.awaySeconds).toBeGreaterThan(470);
+  expect((await play(loss)).of['deployment/web']?.awaySeconds).toBeGreaterThan(460);
 });
 
 test('the pod of a StatefulSet gets a new ephemeral volume after a drain', async () => {

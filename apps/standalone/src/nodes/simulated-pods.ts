@@ -238,13 +238,13 @@ export class SimulatedPods {
 
   #hostOf(key: string, { metadata: { namespace, uid = '' }, status }: Pod, node: SimulatedNode): PodHost {
     const realism = this.#realism;
-    const { runtime } = this.#settings;
+    const { runtime, preset = presetOf(this.#settings) } = this.#settings;
     const previousIp = status?.podIP;
     return {
       ip: node.ip,
       families: node.families,
       firstBackOffMs: this.#settings.firstBackOffMs,
-      preset: this.#settings.preset ?? presetOf(this.#settings),
+      preset,
       objects: realism && {
         configMap: (name) => realism.configMaps.store.get(`${namespace}/${name}`),
         secret: (name) => realism.secrets.store.get(`${namespace}/${name}`),
@@ -254,7 +254,10 @@ export class SimulatedPods {
       log: this.#workerLog,
       now: () => this.#clock.epochMs(),
       wake: () => this.#queue.add(key),
-      record: (pod, event) => realism && node.running && recordEvent(realism, pod, event),
+      record(pod, event) {
+        if (realism && node.running && (preset.writesNormalEvents || event.type === 'Warning'))
+          recordEvent(realism, pod, event);
+      },
       node: () => this.#nodes.stored(node.name),
       others: () => this.#activeOn(node).flatMap((other) => (other.uid === uid ? [] : [other.simulated.granted])),
       allocateAddress: () => node.addresses.allocate(uid, previousIp),

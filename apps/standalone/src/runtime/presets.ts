@@ -12,6 +12,8 @@ export interface NodePreset {
   readonly stopsGracefully: boolean;
   /** Whether the statuses of containers are sorted by name. Otherwise they have the order of the spec. */
   readonly sortsStatuses: boolean;
+  /** Whether the node writes other events than warnings. */
+  readonly writesNormalEvents: boolean;
 }
 
 const realistic: NodePreset = {
@@ -21,6 +23,7 @@ const realistic: NodePreset = {
   endsBarePods: true,
   stopsGracefully: true,
   sortsStatuses: true,
+  writesNormalEvents: true,
 };
 
 /** The presets, by the option of startCluster() that selects them. Tests of users depend on each value. */
@@ -32,6 +35,7 @@ export const presets: Readonly<Record<'plain' | 'realistic' | 'programs', NodePr
     endsBarePods: false,
     stopsGracefully: false,
     sortsStatuses: false,
+    writesNormalEvents: false,
   },
   realistic,
   programs: { ...realistic, readsCommands: false },

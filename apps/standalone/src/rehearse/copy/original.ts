@@ -38,7 +38,7 @@ export function describeOriginal(source: Source, manifest: readonly KubeObject[]
       .map(({ metadata }) => metadata.name)
       .toSorted(),
     behaviour: behaviourFrom(objects, manifest.length > 0),
-    nodeGraceMs: source.storeMembers ? 40_000 : 50_000,
+    nodeGraceMs: source.isWherry ? 40_000 : 50_000,
     serviceRanges: serviceRangesOf(objects),
   };
 }

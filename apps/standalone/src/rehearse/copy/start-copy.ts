@@ -38,7 +38,6 @@ const playingControllers = [
   'job',
   'add-on-redundancy',
   'disruption',
-  'endpointslice',
   'serviceaccount',
   'root-ca-certificate-publisher',
   'resourcequota',
@@ -78,6 +77,8 @@ export function startCopy(original: Original, state: CopyState, signal: AbortSig
     .list(pods)
     .some(({ spec }) => spec.volumes?.some((one) => one.ephemeral));
   const names = [...playingControllers, ...(hasEphemeralVolumes && hasAllOwners(original) ? [garbageCollector] : [])];
+  // Services are judged by their pods. Only the checks of a manifest's ports need endpoints.
+  if (original.manifest.length > 0) names.push('endpointslice-controller');
   const options = { sockets: false, apiserver, controllers: { names } };
   return start(original, state, [], options, { clock: SimulatedClock.frozenAt(state.nowMs), signal, credentials });
 }

@@ -3,10 +3,10 @@ import type { KubeObject } from '@wherry/apimachinery';
 import { hostname, type Workload } from './workloads.ts';
 
 export const namespace = 'truth';
-export const tolerationSeconds = 10;
+const tolerationSeconds = 10;
 
 export interface PodSettings {
-  /** An image with `sleep` and `true`. */
+  /** An image with `sleep` and `echo`. */
   readonly image: string;
   readonly overHalfOfNode: { readonly cpu: string; readonly memory: string };
 }

@@ -24,7 +24,7 @@ export interface Truth {
 }
 
 /** Longer than the first back-off of a Job, the scheduler's longest one, and the pause between the evictions of a drain. */
-const quietMs = 20_000;
+const quietMs = 30_000;
 const startOfJobMs = 300_000;
 
 /**
@@ -67,8 +67,8 @@ export class Observer implements AsyncDisposable {
     return observer;
   }
 
-  /** Marks the moment of the loss, or the start of the drain. */
-  begin(action: 'lose' | 'drain', node: string): void {
+  /** Marks the moment of the loss, or the start of another change. */
+  begin(action: 'lose' | 'drain' | 'apply', node?: string): void {
     for (const [key, count] of this.#count()) this.#samples.set(key, [{ atMs: this.#now(), count }]);
     if (action === 'lose') this.#lost = node;
     else this.#drained = node;

@@ -23,11 +23,12 @@ export async function placeWorkloads(client: RestClient, image: string, workload
   await createIfMissing(client, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
   // The back-off of a Job would grow with each scenario.
   await client.resource(jobs).deleteCollection({ namespace, propagationPolicy: 'Background' });
-  // A pod of a later workload may follow an earlier one, or need its room.
+  for (const workload of workloads) await eventually(() => deleteStrayPods(client, workload));
+  // The second pass waits for each workload, because a later one may follow it, or need its room.
   for (const workload of workloads) {
     await eventually(async () => {
       for (const object of objectsOf(workload, { image, overHalfOfNode })) await createIfMissing(client, object);
-      await moveHome(client, workload);
+      expect(await deleteStrayPods(client, workload), `nodes without ${workload.name}`).toEqual([]);
     }, timeoutMs);
   }
   for (const workload of workloads) await eventually(() => expectServing(client, workload), timeoutMs);
@@ -42,8 +43,8 @@ async function createIfMissing(client: RestClient, object: KubeObject): Promise<
   }
 }
 
-/** Deletes the pods on wrong nodes. @throws {Error} unless all pods were on their nodes already */
-async function moveHome(client: RestClient, { name, homes }: Workload): Promise<void> {
+/** Deletes the pods on wrong nodes, and returns the nodes that lack a pod. */
+async function deleteStrayPods(client: RestClient, { name, homes }: Workload): Promise<string[]> {
   const { items } = await client.resource(pods).list({ namespace, labelSelector: `app=${name}` });
   const free = [...homes];
   for (const { metadata, spec, status } of items) {
@@ -51,12 +52,12 @@ async function moveHome(client: RestClient, { name, homes }: Workload): Promise<
     if (free.includes(spec.nodeName) && status?.phase !== 'Failed') free.splice(free.indexOf(spec.nodeName), 1);
     else await client.resource(pods).delete(metadata.name!, { namespace });
   }
-  expect(free, `nodes without a pod of ${name}`).toEqual([]);
+  return free;
 }
 
 async function expectServing(client: RestClient, workload: Workload): Promise<void> {
   const { name, homes, budget } = workload;
-  await moveHome(client, workload);
+  expect(await deleteStrayPods(client, workload), `nodes without ${workload.name}`).toEqual([]);
   const selection = { namespace, labelSelector: `app=${name}` };
   const allTrue = homes.map(() => true);
   expect((await client.resource(pods).list(selection)).items.map(isServing), `pods of ${name}`).toEqual(allTrue);

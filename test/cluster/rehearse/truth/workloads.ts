@@ -24,7 +24,7 @@ export const hostname = 'kubernetes.io/hostname';
 /** Returns the workloads. The scheduler has ties among the nodes for their new pods, but no verdict depends on one. */
 export function workloadsOn(nodes: NodeNames): Workload[] {
   const [first, second, third] = nodes;
-  const readinessProbe = { exec: { command: ['true'] }, initialDelaySeconds: 20, periodSeconds: 5, timeoutSeconds: 30 };
+  const readinessProbe = { exec: { command: ['echo'] }, initialDelaySeconds: 20, periodSeconds: 5, timeoutSeconds: 30 };
   const matchExpressions = [{ key: hostname, operator: 'In' as const, values: [second] }];
   const nodeAffinity = {
     requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },

@@ -1,4 +1,4 @@
-import { findResourceByKind, splitApiVersion } from '@wherry/api';
+import { findResourceByKind, splitApiVersion, type Secret } from '@wherry/api';
 import { expect, test } from 'vitest';
 import { definitions, listedKinds } from './listed-kinds.ts';
 import { manifestWithoutValues, readSource } from './read-source.ts';
@@ -33,7 +33,7 @@ test('a list that never ends is an error', async () => {
 
 test('values and the output of programs are dropped', async () => {
   const metadata = { name: 'a' };
-  const withValues = { metadata: { name: 'a', annotations: { applied: 'sesame' } }, data: { key: 'sesame' } };
+  const withValues = { metadata: { name: 'a', annotations: { applied: 'sesame' } }, data: { key: 'sesame00' } };
   const lists = {
     secrets: [withValues],
     configmaps: [withValues],
@@ -46,7 +46,7 @@ test('values and the output of programs are dropped', async () => {
     apiVersion: 'v1',
     kind: 'Secret',
     stringData: { b: 'sesame' },
-  });
+  } as Secret) as Secret;
   expect([objects.length, applied.data]).toEqual([4, { key: '', b: '' }]);
   expect(JSON.stringify([objects, applied])).not.toContain('sesame');
 });

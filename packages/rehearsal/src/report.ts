@@ -20,6 +20,8 @@ export interface Scenario {
   readonly nodes: readonly string[];
   /** One for each workload and for each Service with a selector, the worst first. */
   readonly forecasts: readonly Forecast[];
+  /** Whether the store has lost its majority, or no apiserver is left. */
+  readonly isApiAway: boolean;
   /** Set if the lost or drained nodes run members of the store. */
   readonly store?: StoreMajority | undefined;
   readonly volumes: readonly NodeVolume[];
@@ -38,6 +40,7 @@ export type Verdict = (typeof verdicts)[number];
 /**
  * The fate of a workload or Service. It is degraded while fewer of its pods serve than before, and away while none does.
  * A pod serves if it is ready, is not being deleted, and has lost neither its node nor the server of a volume.
+ * A workload whose rollout is stuck is degraded too, even if all its old pods serve.
  */
 export interface Forecast {
   readonly object: ObjectRef;

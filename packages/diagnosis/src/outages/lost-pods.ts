@@ -81,16 +81,14 @@ function explainUnmanagedPods({ object, pods: [pod] }: Incident, place: string):
 function describeLoss({ pods, displaced, place }: WorkloadIncident): string {
   if (displaced.length === 0) return `It loses pods without ${place}.`;
   if (pods.length === 1) return `Its only pod runs on ${place}.`;
-  if (displaced.length === pods.length) return `All its ${pods.length} pods run on ${place}.`;
+  if (displaced.length === pods.length) return `Its ${pods.length} pods all run on ${place}.`;
   return `It has ${displaced.length} of its ${pods.length} pods on ${place}.`;
 }
 
 function explainReplacement(incident: WorkloadIncident): OutageExplanation {
   const { action, pod, pods, wasAway } = incident;
   const delay = action === 'lose' ? evictionDelaySeconds(pod) : undefined;
-  const wait = delay
-    ? ` Kubernetes waits ${humanDuration(delay * 1_000)} for a lost node before it replaces a pod.`
-    : '';
+  const wait = delay ? ` A pod is replaced ${humanDuration(delay * 1_000)} after its node becomes NotReady.` : '';
   const cause = `${describeLoss(incident)}${wait}`;
   if (!wasAway) return { reason: 'PodsReplaced', cause };
   return {

@@ -23,7 +23,7 @@ export function formatScenario(report: RehearsalReport): string {
     store && paragraph(`${action === 'drain' ? 'If you then switch the node off: ' : ''}${describeStore(store)}`),
     ...blockers.map((one) => details(`The drain is blocked by ${nameOf(one.object)}`, one)),
     table(['NAMESPACE', 'NAME', 'VERDICT', 'PODS BEFORE/LOWEST/AFTER'], rows) ||
-      'No workload or Service is affected.\n',
+      `No workload or Service is affected${blockers.length > 0 ? ' while the drain is blocked' : ''}.\n`,
     ...explain(affected),
     section('Other problems of the manifest', newProblems.map(describeProblem)),
     section(

@@ -126,3 +126,18 @@ test.for([
   }));
   expect(of['deployment/web']?.dependsOn).toEqual([`objects that you may not list (${kind})`]);
 });
+
+test('without the sizes of the nodes, it is unknown whether a pod of lower priority is preempted', async () => {
+  const { play, cluster } = await startSource([
+    object('scheduling.k8s.io/v1', 'PriorityClass', { value: 100 }, 'high'),
+    deployment('high', { ...withCpu('3'), pod: { priorityClassName: 'high' } }),
+  ]);
+  await cluster.apply(deployment('low', withCpu('3')));
+  await cluster.clock.advance('10s');
+  expect((await play(loss)).of['deployment/low']?.reason).toBe('Preempted');
+  const { of } = await play(loss, ({ objects }) => ({
+    forbidden: ['Node'],
+    objects: objects.filter(({ kind }) => kind !== 'Node'),
+  }));
+  expect(of['deployment/low']?.verdict).toBe('unknown');
+});

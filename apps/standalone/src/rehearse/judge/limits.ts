@@ -16,7 +16,9 @@ const maxDoubts = 20;
 export function describeGaps({ original: { source, objects }, doubts, cronJobs }: Baseline): string[] {
   const gaps = [];
   if (source.onlyNamespace !== undefined)
-    gaps.push(`You may not list the pods of all namespaces, so the copy has only ${source.onlyNamespace}.`);
+    gaps.push(
+      `You may not list the pods of all namespaces, so the copy has only ${source.onlyNamespace}. Pods of others may preempt yours.`,
+    );
   if (source.forbidden.length > 0) gaps.push(`You may not list these kinds: ${source.forbidden.join(', ')}.`);
   const owners = objects.all.flatMap((one) => ownerRefOf(one) ?? []).filter(isCustom);
   const parts = new Set([

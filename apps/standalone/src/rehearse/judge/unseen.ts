@@ -24,24 +24,29 @@ export class UnseenObjects {
   readonly #played: Played;
   readonly #doubted: ReadonlySet<string>;
   readonly #podsByNode: ReadonlyMap<string | undefined, readonly Pod[]>;
+  /** The highest priority among the new pods that may preempt others. */
+  readonly #preemptingPriority: number;
 
   constructor(played: Played) {
     this.#played = played;
     this.#doubted = new Set(played.baseline.doubts.map(({ object }) => keyOf(object)));
     this.#podsByNode = Map.groupBy(played.after.list(pods), ({ spec }) => spec.nodeName);
+    const added = played.records.filter(({ isNew }) => isNew).map(({ pod }) => pod);
+    this.#preemptingPriority = [...added, ...(this.#podsByNode.get(undefined) ?? [])]
+      .filter(({ spec }) => spec.preemptionPolicy !== 'Never')
+      .reduce((highest, { spec }) => Math.max(highest, spec.priority ?? 0), -Infinity);
   }
 
   /** For a workload that the change reaches. */
   of(subject: Subject, isDrained: boolean): Unknowns {
     const { object, newPods, isChanged } = subject;
-    const { onlyNamespace } = this.#played.baseline.original.source;
     const essentialKinds = isChanged ? [object.kind, ...(neededKinds[object.kind] ?? [])] : [];
     const otherKinds = [...(isDrained ? ['PodDisruptionBudget'] : []), ...newlyNeededKinds(subject)];
     const other = this.#doubted.has(keyOf(object)) ? [`${object.kind} ${object.name}, whose copy differs`] : [];
     if (newPods.length > 0) {
       essentialKinds.push('Node', ...(newPods.some(hasClaims) ? kindsForClaims : []));
       otherKinds.push(...kindsForPods, ...(newPods.some(({ spec }) => spec.runtimeClassName) ? ['RuntimeClass'] : []));
-      if (onlyNamespace !== undefined) other.push('the pods of other namespaces');
+      other.push(...this.#otherNamespaces());
     }
     other.push(...this.#rejected([...essentialKinds, ...otherKinds], object.namespace));
     const essential = newPods.flatMap((pod) => this.#overfullNode(pod));
@@ -50,10 +55,16 @@ export class UnseenObjects {
     return { essential, other: [...forbidden, ...other] };
   }
 
-  /** For any other workload: a lost node may be the server of its volumes. */
+  /** For any other workload: a lost node may be the server of its volumes, or a new pod may need its room. */
   ofBystander({ records }: Subject): string[] {
     const mayLoseServer = this.#played.action === 'lose' && records.some(({ pod }) => hasClaims(pod));
-    return mayLoseServer ? this.#forbidden(kindsForVolumes) : [];
+    const mayBePreempted = records.some(({ pod }) => (pod.spec.priority ?? 0) < this.#preemptingPriority);
+    const forbidden = this.#forbidden([...(mayLoseServer ? kindsForVolumes : []), ...(mayBePreempted ? ['Node'] : [])]);
+    return mayBePreempted ? [...forbidden, ...this.#otherNamespaces()] : forbidden;
+  }
+
+  #otherNamespaces(): string[] {
+    return this.#played.baseline.original.source.onlyNamespace === undefined ? [] : ['the pods of other namespaces'];
   }
 
   #forbidden(kinds: readonly string[]): string[] {

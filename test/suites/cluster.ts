@@ -203,6 +203,14 @@ export const clusterSuites: readonly Suite[] = [
     programs: ['prometheus', 'helm', 'rsyslogd:rsyslog'],
   },
   {
+    name: 'rehearse-upstream',
+    level: 'soak',
+    minutes: 16,
+    files: 'test/cluster/rehearse/upstream/*.test.ts',
+    covers: [],
+    programs: ['kube-apiserver', 'helm'],
+  },
+  {
     name: 'autoscaler',
     level: 'all',
     minutes: 5,

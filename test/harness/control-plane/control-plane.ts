@@ -40,6 +40,7 @@ export interface ControlPlaneOptions {
   readonly clusterCidr?: string;
   /** Flags that only Wherry's apiserver gets. */
   readonly apiserverFlags?: readonly string[];
+  readonly upstreamApiserverFlags?: readonly string[];
   readonly controllerManagerFlags?: readonly string[];
   readonly schedulerFlags?: readonly string[];
   /** Ports for health checks and metrics, which accept client certificates. By default, none are opened. */
@@ -107,7 +108,13 @@ function upstreamFolder(): string {
 /** Resolves when the apiserver is ready. */
 async function startApiserver(
   files: ApiserverProcess,
-  { isUpstream, checkout, address = '127.0.0.1', apiserverFlags = [] }: ControlPlaneOptions,
+  {
+    isUpstream,
+    checkout,
+    address = '127.0.0.1',
+    apiserverFlags = [],
+    upstreamApiserverFlags = [],
+  }: ControlPlaneOptions,
   parts: AsyncDisposableStack,
 ): Promise<Apiserver> {
   const bindAddress = address === '127.0.0.1' ? address : '0.0.0.0';
@@ -121,6 +128,8 @@ async function startApiserver(
   upstreamFolder();
   // Without a grace period, the apiserver waits a minute for open watches when it stops.
   const own = ['--kubelet-preferred-address-types=InternalIP', '--shutdown-watch-termination-grace-period=1s'];
-  const upstream = parts.use((await UpstreamProcess.startIfNamed(files, [...flags, ...own]))!);
+  const upstream = parts.use(
+    (await UpstreamProcess.startIfNamed(files, [...flags, ...own, ...upstreamApiserverFlags]))!,
+  );
   return { port: upstream.identity.port, pids: () => upstream.pids, restart: () => upstream.restart() };
 }

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { nodes, sharedVolumes } from '@wherry/api';
 import type { RehearsalReport } from '@wherry/rehearsal/report';
 import { type Cluster, startCluster } from '@wherry/standalone';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { runCommand } from '../../../apps/wherry/src/testing/run-command.ts';
 import { compare, type Comparison, summarize } from './truth/comparison.ts';
 import { namespace } from './truth/manifests.ts';
@@ -24,14 +24,18 @@ const usersOfExport: Workload[] = [
 const userOfNas: Workload = { name: 'nas-client', homes: [exporter], ...mounting('nas') };
 const workloads = [...workloadsOn(nodeNames), ...usersOfExport, userOfNas];
 const comparisons: Comparison[] = [];
+let cluster: Cluster;
 
+beforeAll(async () => {
+  cluster = await startCluster({ nodes: nodeNames.length, realistic: true });
+  await createSharedClaims();
+});
+beforeEach(() => placeWorkloads(cluster.client, 'busybox', workloads));
+afterAll(() => cluster.stop());
 afterAll(() => console.log(summarize(comparisons)));
 
 test.for(scenarios)('the forecast for "$action $node" comes true', async ({ action, node }) => {
-  await using cluster = await startCluster({ nodes: nodeNames.length, realistic: true });
   const { client, clock } = cluster;
-  await createSharedClaims(cluster);
-  await inFastTime(cluster, placeWorkloads(client, 'busybox', workloads));
   const kubeconfig = await cluster.writeKubeconfig();
   const folder = dirname(kubeconfig);
   const env = { KUBECONFIG: kubeconfig, KUBECACHEDIR: join(folder, 'cache') };
@@ -48,9 +52,7 @@ test.for(scenarios)('the forecast for "$action $node" comes true', async ({ acti
 
   const target = { client, env, nodes: cluster.nodes, now: () => clock.epochMs() };
   // kubectl repeats evictions in real time.
-  const truth = await (action === 'drain'
-    ? observeDrain(target, node)
-    : inFastTime(cluster, observeLoss(target, node)));
+  const truth = await (action === 'drain' ? observeDrain(target, node) : inFastTime(observeLoss(target, node)));
   const isExportLost = action === 'lose' && node === exporter;
   const comparison = compare(scenario, isExportLost ? withHangingUsers(truth) : truth);
   comparisons.push(comparison);
@@ -80,7 +82,7 @@ function mounting(claimName: string): Pick<Workload, 'pod' | 'container'> {
 }
 
 /** Creates one claim on the export of a node, and one on a NAS. */
-async function createSharedClaims(cluster: Cluster): Promise<void> {
+async function createSharedClaims(): Promise<void> {
   const { status } = await cluster.client.resource(nodes).get(exporter);
   const classes = {
     exported: { server: status!.addresses![0]!.address, path: '/var/lib/wherry-shared/volumes', node: exporter },
@@ -102,8 +104,8 @@ async function createSharedClaims(cluster: Cluster): Promise<void> {
 }
 
 /** Advances the clock until the work ends. */
-async function inFastTime<T>({ clock }: Cluster, work: Promise<T>): Promise<T> {
+async function inFastTime<T>(work: Promise<T>): Promise<T> {
   const ended = Promise.allSettled([work]).then(() => true);
-  while (!(await Promise.race([ended, sleep(10, false)]))) await clock.advance('1s');
+  while (!(await Promise.race([ended, sleep(10, false)]))) await cluster.clock.advance('1s');
   return work;
 }

@@ -43,14 +43,15 @@ test.for(Object.entries(tools))('the forecast for a new version comes true with 
   expect.soft(new Set(comparison.verdicts)).toEqual(new Set(['unaffected', 'degraded', 'away', 'away-for-good']));
 });
 
-/** A workload recovers only if its rollout finishes too. */
+/** A workload whose rollout is stuck does not recover. It counts as degraded, even if all its old pods serve. */
 async function withRollouts(upstream: Upstream, truth: Truth): Promise<Truth> {
   const fates = new Map(truth.fates);
   for (const [key, fate] of truth.fates) {
     const [kind, , name] = key.split('/');
     if (kind === 'Service') continue;
     const status = await upstream.kubectl(['rollout', 'status', `${kind}/${name}`, '--watch=false']);
-    if (status.startsWith('Waiting')) fates.set(key, { ...fate, recovers: false });
+    const verdict = fate.verdict === 'unaffected' ? 'degraded' : fate.verdict;
+    if (status.startsWith('Waiting')) fates.set(key, { ...fate, verdict, recovers: false });
   }
   return { ...truth, fates };
 }

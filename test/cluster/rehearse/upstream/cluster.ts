@@ -20,6 +20,8 @@ export interface Upstream extends SimulatedTarget {
 
 /** Only the command uses this group. */
 const auditedGroup = 'rehearsers';
+/** Longer than the command's own limit. */
+const timeoutMs = 360_000;
 
 /** Starts upstream's apiserver, controller-manager and scheduler with their default times, and three simulated nodes. */
 export async function startUpstream(resources: AsyncDisposableStack): Promise<Upstream> {
@@ -56,6 +58,7 @@ export async function startUpstream(resources: AsyncDisposableStack): Promise<Up
     const earlier = await readVerbs(auditLog);
     const { stdout, stderr } = await run(wherry, ['rehearse', ...args, '-o', 'json'], {
       input,
+      timeoutMs,
       env: { KUBECONFIG: kubeconfig },
     });
     expect(stdout, stderr).not.toBe('');

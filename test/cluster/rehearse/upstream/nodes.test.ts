@@ -28,7 +28,7 @@ afterAll(() => resources.disposeAsync());
 afterAll(() => console.log(summarize(comparisons)));
 
 test("the controllers of the copy keep upstream's pods and revisions", async () => {
-  const get = (path: string) => upstream.kubectl(['get', '--raw', path]).then(JSON.parse);
+  const get = (path: string) => upstream.client.request({ method: 'GET', path });
   const source = await readSource(get, { namespace, nowMs: Date.now() });
   const objects = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'unused' } }];
   const stop = new AbortController();

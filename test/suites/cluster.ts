@@ -218,7 +218,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'rehearse-upstream',
     level: 'soak',
-    minutes: 16,
+    minutes: 20,
     files: 'test/cluster/rehearse/upstream/*.test.ts',
     covers: [],
     programs: ['kube-apiserver', 'helm'],

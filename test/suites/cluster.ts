@@ -196,7 +196,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'rehearse',
     level: 'all',
-    minutes: 6,
+    minutes: 10,
     files: 'test/cluster/rehearse/!(*.integration).test.ts',
     covers: [
       '{apps/standalone/src,apps/wherry/src/commands}/rehearse',
@@ -207,13 +207,11 @@ export const clusterSuites: readonly Suite[] = [
     programs: ['kubectl-1.36'],
   },
   {
-    name: 'monitoring',
-    level: 'all',
-    minutes: 2,
-    files: 'test/cluster/monitoring/*.test.ts',
-    covers: ['{apps/kubelet,packages/daemon}/src/metrics', 'apps/kubelet/src/{stats,runtime/docker/settings}'],
-    ...oneHost,
-    programs: ['prometheus', 'helm', 'rsyslogd:rsyslog'],
+    name: 'rehearse-real',
+    level: 'soak',
+    minutes: 25,
+    files: 'test/cluster/rehearse/real/*.test.ts',
+    covers: [],
   },
   {
     name: 'rehearse-upstream',
@@ -222,6 +220,15 @@ export const clusterSuites: readonly Suite[] = [
     files: 'test/cluster/rehearse/upstream/*.test.ts',
     covers: [],
     programs: ['kube-apiserver', 'helm'],
+  },
+  {
+    name: 'monitoring',
+    level: 'all',
+    minutes: 2,
+    files: 'test/cluster/monitoring/*.test.ts',
+    covers: ['{apps/kubelet,packages/daemon}/src/metrics', 'apps/kubelet/src/{stats,runtime/docker/settings}'],
+    ...oneHost,
+    programs: ['prometheus', 'helm', 'rsyslogd:rsyslog'],
   },
   {
     name: 'autoscaler',

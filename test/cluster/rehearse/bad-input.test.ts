@@ -1,7 +1,7 @@
 import { pods } from '@wherry/api';
 import type { RehearsalReport } from '@wherry/rehearsal/report';
 import { slow } from '@wherry/standalone';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { rehearse } from '../../../apps/standalone/src/rehearse/rehearse.ts';
 import { waitMs } from '../../harness/wait.ts';
 import { deployment, object, service, withSecret } from './parts.ts';
@@ -92,4 +92,14 @@ test('a cluster with 10,000 pods is rehearsed', { timeout: 1_800_000 }, async ()
   expect([copied, gaps]).toEqual([{ nodes: 100, pods: 10_000 }, []]);
   const hit = scenarios[0]!.forecasts.filter(({ verdict, recovers }) => verdict === 'degraded' && recovers);
   expect(hit).toHaveLength(2 * new Set(items.map(({ metadata }) => metadata.labels?.app)).size);
+});
+
+test('after the timeout, the report has the finished nodes and names the others', async () => {
+  const { read } = await startSource([deployment('web')]);
+  const source = await read();
+  const timeout = new AbortController();
+  using _ = vi.spyOn(AbortSignal, 'timeout').mockReturnValueOnce(timeout.signal);
+  const onProgress = (text: string) => void (text.includes('node-1') && timeout.abort());
+  const { report } = await rehearse({ source, timeoutMs: 1 }, { onProgress });
+  expect(report).toMatchObject({ scenarios: [{ nodes: ['node-0'] }], notRehearsed: ['node-1'] });
 });

@@ -42,9 +42,7 @@ export function formatOverview(report: RehearsalReport): string {
   const { scenarios, notRehearsed } = report;
   const rows = scenarios.flatMap((one) => failuresOf(one).map((cells) => [one.nodes.join(), ...cells]));
   const safe = scenarios.filter((one) => failuresOf(one).length === 0).flatMap(({ nodes }) => nodes);
-  const isDegraded = scenarios.some(({ forecasts }) =>
-    forecasts.some((one) => one.verdict !== 'unaffected' && !isAway(one)),
-  );
+  const isDegraded = scenarios.some(({ forecasts }) => forecasts.some((one) => one.verdict === 'degraded'));
   return joinParts([
     heading(report, 'the loss of each node'),
     table(['NODE', 'NAMESPACE', 'NAME', 'IF THE NODE IS LOST', 'CAUSE'], rows),
@@ -69,13 +67,13 @@ function failuresOf({ isApiAway, store, forecasts, volumes }: Scenario): string[
       : 'no control plane left';
   return [
     ...(isApiAway ? [['', 'the API', 'away for good', members]] : []),
-    ...forecasts.filter(isAway).map((one) => [...objectCells(one.object), describeVerdict(one), causeOf(one)]),
+    ...forecasts.filter(mayBeAway).map((one) => [...objectCells(one.object), describeVerdict(one), causeOf(one)]),
     ...volumes.map((one) => [...objectCells(one.object), `${one.hostPath ?? 'its data'} is lost`, backupOf(one)]),
   ];
 }
 
-function isAway({ verdict, pods }: Forecast): boolean {
-  return verdict !== 'unaffected' && pods.lowest === 0;
+function mayBeAway({ verdict }: Forecast): boolean {
+  return verdict !== 'unaffected' && verdict !== 'degraded';
 }
 
 /** Objects with the same explanation share it. */

@@ -7,10 +7,17 @@ import { covering, filesOf, fitting, named, upTo } from './select.ts';
 const names = (list: readonly Suite[]): string[] => list.map(({ name }) => name);
 const always = ['check', 'fast', 'integration'];
 
-test('every test file is in a suite, and only the comparison with upstream waits for the soak', () => {
+test('every test file is in a suite, and only the comparisons with upstream wait for the soak', () => {
   const files = globSync('{{apps,packages}/*/{src,page},docs,examples,test}/**/*.test.ts', { cwd });
   const outside = (level: Suite['level']) => [...new Set(files).difference(new Set(upTo(level).flatMap(filesOf)))];
-  expect([outside('all'), outside('soak')]).toEqual([['test/cluster/why/real/upstream.test.ts'], []]);
+  expect([outside('all').toSorted(), outside('soak')]).toEqual([
+    [
+      'test/cluster/rehearse/upstream/apply.test.ts',
+      'test/cluster/rehearse/upstream/nodes.test.ts',
+      'test/cluster/why/real/upstream.test.ts',
+    ],
+    [],
+  ]);
 });
 
 test('every pattern of the table matches something, with each word in its first braces', () => {

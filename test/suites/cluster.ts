@@ -208,10 +208,10 @@ export const clusterSuites: readonly Suite[] = [
   },
   {
     name: 'rehearse-real',
-    level: 'soak',
+    level: 'all',
     minutes: 25,
     files: 'test/cluster/rehearse/real/*.test.ts',
-    covers: [],
+    covers: ['apps/standalone/src/rehearse', 'test/cluster/rehearse/truth'],
   },
   {
     name: 'rehearse-upstream',

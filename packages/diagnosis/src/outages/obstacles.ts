@@ -137,7 +137,7 @@ function relaxAntiAffinity({ workload, pod }: WorkloadIncident, spec: PodSpec): 
   preferAntiAffinity(spec);
 }
 
-/** By default, a lost or cordoned node counts as a domain without pods, which limits all other domains. */
+/** Lets the constraints ignore a lost or cordoned node. The scheduler otherwise counts it as an empty domain. */
 function relaxSpread({ workload }: WorkloadIncident, { topologySpreadConstraints = [] }: PodSpec): void {
   for (const constraint of topologySpreadConstraints) {
     if (constraint.whenUnsatisfiable !== 'DoNotSchedule') continue;

@@ -8,7 +8,7 @@ import { playUntilRest, type Stage } from './stage.ts';
 export interface DrainResult {
   /** The pods that the drain tries to evict. */
   readonly pods: readonly Pod[];
-  /** Those that are still there, with the last refusal of their eviction. Without one, the pod does not end. */
+  /** The pods that are still there. A pod without a `refusal` was evicted, but has not ended. */
   readonly remaining: readonly { readonly pod: Pod; readonly refusal: string | undefined }[];
   /** The flags without which `kubectl drain` would not begin. */
   readonly flags: readonly string[];

@@ -18,7 +18,7 @@ export interface Baseline {
   readonly findings: readonly Finding[];
   readonly state: CopyState;
   readonly cronJobs: ReadonlyMap<string, TrialRun>;
-  /** Those of the original, and the workloads that have lost pods in the copy without any change. */
+  /** The doubts of `original`, and the workloads that have lost pods in the copy without any change. */
   readonly doubts: readonly Doubt[];
 }
 

@@ -59,8 +59,9 @@ export class UnseenObjects {
   ofBystander({ records }: Subject): string[] {
     const mayLoseServer = this.#played.action === 'lose' && records.some(({ pod }) => hasClaims(pod));
     const mayBePreempted = records.some(({ pod }) => (pod.spec.priority ?? 0) < this.#preemptingPriority);
-    const forbidden = this.#forbidden([...(mayLoseServer ? kindsForVolumes : []), ...(mayBePreempted ? ['Node'] : [])]);
-    return mayBePreempted ? [...forbidden, ...this.#otherNamespaces()] : forbidden;
+    const kinds = mayLoseServer ? kindsForVolumes : [];
+    if (!mayBePreempted) return this.#forbidden(kinds);
+    return [...this.#forbidden([...kinds, 'Node']), ...this.#otherNamespaces()];
   }
 
   #otherNamespaces(): string[] {

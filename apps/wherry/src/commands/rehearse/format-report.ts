@@ -57,8 +57,10 @@ export function formatOverview(report: RehearsalReport): string {
 }
 
 function failuresOf({ isApiAway, store, forecasts, volumes }: Scenario): string[][] {
-  const causeOf = ({ dependsOn, reason = '' }: Forecast): string =>
-    dependsOn ? `depends on ${dependsOn[0]}${dependsOn.length > 1 ? ', and more' : ''}` : reason;
+  const causeOf = ({ dependsOn, reason = '' }: Forecast): string => {
+    if (dependsOn === undefined) return reason;
+    return `depends on ${dependsOn[0]}${dependsOn.length > 1 ? ', and more' : ''}`;
+  };
   const backupOf = ({ backup }: NodeVolume): string =>
     backup ? `its backup is ${humanDuration(backup.ageSeconds * 1_000)} old` : 'no backup is known';
   const members =

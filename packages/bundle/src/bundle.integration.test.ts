@@ -1,5 +1,5 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -94,6 +94,13 @@ describe('a bundle without access to the rest of the repository', () => {
 
   test.for(podPrograms)('%s has only ASCII characters, so that V8 needs one byte for each', (program) => {
     expect(/[^\0-\x7f]+/.exec(readFileSync(programFile(program), 'utf8'))).toBeNull();
+  });
+
+  test('has the syntax of its sources, and none of the functions with which esbuild imitates it', () => {
+    const imitations = /\b__(using|callDispose|async|asyncGenerator|forAwait|privateGet|publicField|spreadValues)\(/;
+    const programs = globSync(join(bundle, 'lib/*.mjs'));
+    expect(programs.filter((file) => imitations.test(readFileSync(file, 'utf8')))).toEqual([]);
+    expect(readFileSync(programFile('controller-manager'), 'utf8')).toContain('await using ');
   });
 
   test('contains all files that its programs read', () => {

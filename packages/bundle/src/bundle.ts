@@ -140,7 +140,9 @@ async function buildOptions(arch: string = process.arch): Promise<BuildOptions> 
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node24',
+    // Node runs the sources as they are, so no syntax needs rewriting. With `node24`, esbuild would rewrite `using`,
+    // to code that is wrong in loops.
+    target: 'esnext',
     outExtension: { '.js': '.mjs' },
     chunkNames: '[name]-[hash]',
     assetNames: '[name]',

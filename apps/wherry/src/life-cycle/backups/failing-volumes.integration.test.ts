@@ -2,13 +2,15 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { checkBackups } from '../../checks/cluster/check-backups.ts';
 import { packBackup, verifyBackup, volumeEntry } from '../../store/backups/archive.ts';
 import { packVolume } from '@wherry/basics/volume-tar';
 import { writePrivateFile } from '../../store/read-store.ts';
 import { HostWithVolumes } from '../../testing/host-with-volumes.ts';
+import { omittingFailedVolumes } from './omit-volumes.ts';
 import { restoreMissingVolumes, restoreVolumes } from './restore-volumes.ts';
+import { UnpreparedVolumesError, VolumeHooks } from './volume-hooks.ts';
 
 let host: HostWithVolumes;
 let odd: string;
@@ -74,4 +76,13 @@ test('a volume that cannot be restored stops neither the others nor the restore 
     expect.stringContaining('--claim=tenant/odd'),
   ]);
   expect([odd, orders].map(existsSync)).toEqual([false, true]);
+});
+
+test('a backup is not repeated for a volume that it has left out already', async () => {
+  const volumes = [{ path: odd, claim: 'tenant/odd' }];
+  const error = new UnpreparedVolumesError(volumes, 'the hook has failed');
+  const save = vi.fn().mockRejectedValueOnce(error).mockRejectedValueOnce(error);
+  const wanted = { volumes, hasStore: true, hooks: new VolumeHooks(host.paths) };
+  await expect(omittingFailedVolumes(host.paths, wanted, save)).rejects.toBe(error);
+  expect(save).toHaveBeenCalledTimes(2);
 });

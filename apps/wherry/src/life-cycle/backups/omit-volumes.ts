@@ -14,6 +14,7 @@ const maxNamedVolumes = 5;
 
 /**
  * Calls `save` until it succeeds, each time without the volumes that were missing, unreadable, unprepared or too large.
+ * Each attempt has fewer volumes than the one before, which limits their number.
  * A backup is written again and not continued, because its manifest comes first and lists only complete volumes.
  * @throws {Error} if no volume is the cause, or nothing is left to save
  */
@@ -68,7 +69,7 @@ async function findCauses(
   volumes: readonly VolumeRecord[],
   readBytes: ReadonlyMap<string, number>,
 ): Promise<VolumeRecord[]> {
-  if (error instanceof UnpreparedVolumesError) return [...error.volumes];
+  if (error instanceof UnpreparedVolumesError) return volumes.filter((one) => error.volumes.includes(one));
   if (error instanceof UnreadableVolumeError) return volumes.filter(({ path }) => path === error.path);
   const { code = '' } = error as NodeJS.ErrnoException;
   if (!(error instanceof DiskTooFullError) && !['ENOSPC', 'EDQUOT', 'EFBIG'].includes(code)) return [];

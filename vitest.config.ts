@@ -24,7 +24,7 @@ function project(suite: Suite): TestProjectInlineConfiguration {
       name: suite.name,
       include: filesOf(suite),
       setupFiles: ['test/harness/seed.ts', ...(isSmall ? [] : ['test/runner/last-log-lines.ts'])],
-      globalSetup: suite.setup ?? [],
+      globalSetup: [suite.isBundled ? 'test/runner/bundle.ts' : [], suite.setup ?? []].flat(),
       isolate: !isSmall,
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,

@@ -3,18 +3,19 @@ import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { daemonEnvironment } from '../../apps/wherry/src/host/processes/processes.ts';
+import { mainFileOf } from './programs.ts';
 
-const thisCheckout = join(import.meta.dirname, '../..');
-
-/** Returns one of Wherry's daemons, from the sources in `checkout`. It has the environment of this version's hosts. */
+/** Returns one of Wherry's daemons, optionally of another `checkout`. It has the environment of this version's hosts. */
 export function wherryDaemon(
   logFile: string,
   [app, ...flags]: readonly [string, ...string[]],
-  checkout = thisCheckout,
+  checkout?: string,
   env: NodeJS.ProcessEnv = {},
 ): Daemon {
-  const commandIn = (root: string): string[] => [process.execPath, join(root, `apps/${app}/src/main.ts`), ...flags];
-  return new Daemon(logFile, commandIn(checkout), { ...daemonEnvironment(commandIn(thisCheckout)), ...env });
+  const commandOf = (mainFile: string): string[] => [process.execPath, mainFile, ...flags];
+  const ours = commandOf(mainFileOf(app));
+  const command = checkout === undefined ? ours : commandOf(join(checkout, `apps/${app}/src/main.ts`));
+  return new Daemon(logFile, command, { ...daemonEnvironment(ours), ...env });
 }
 
 /** A program that tests can kill and start again. It ends with the process of the tests. */

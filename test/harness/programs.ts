@@ -12,7 +12,17 @@ export function condaProgram(name: string): string {
   return programPath(`${name}/bin/${name}`);
 }
 
-export const wherry = `${checkoutRoot}apps/wherry/bin/wherry`;
+/** In a suite with `isBundled`, the folder of the bundle in the sandbox. Its programs cannot find the checkout's packages. */
+export const installedBundle: string | undefined = process.env['WHERRY_BUNDLE'] ? '/srv/wherry-bundle' : undefined;
+
+/** The folder below which all main files of Wherry's programs are. */
+export const programsFolder: string = installedBundle ? `${installedBundle}/lib/` : `${checkoutRoot}apps/`;
+
+export function mainFileOf(daemon: string): string {
+  return programsFolder + (installedBundle ? `${daemon}.mjs` : `${daemon}/src/main.ts`);
+}
+
+export const wherry: string = join(installedBundle ?? `${checkoutRoot}apps/wherry`, 'bin/wherry');
 export const kubectl: string = programPath('kubectl-1.36');
 /** The stock kubectls, oldest first. */
 export const kubectls: readonly { name: string; path: string }[] = ['1.20', '1.32', '1.36'].map((version) => ({

@@ -6,6 +6,7 @@ import { finished } from 'node:stream/promises';
 import { program } from 'commander';
 import { checkoutRoot } from '../harness/programs.ts';
 import type { Suite } from '../suites.ts';
+import { bundleOfThisRun } from './bundle.ts';
 import type { Selection } from './select.ts';
 
 /** The content of .reports/SUITE.json. */
@@ -54,7 +55,8 @@ export async function runSuite(suite: Selection, vitestFlags: readonly string[],
   rmSync(details, { force: true });
   const [command, ...args] = commandOf(suite, [...vitestFlags, `--outputFile=${details}`]);
   const startedMs = performance.now();
-  const env = { ...process.env, ...suite.env };
+  const bundle = suite.isBundled ? bundleOfThisRun(reportsFolder) : undefined;
+  const env = { ...process.env, ...suite.env, WHERRY_BUNDLE: bundle };
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], env, timeout: timeoutMs });
   const stop = (): void => void child.kill();
   process.once('exit', stop);

@@ -13,8 +13,7 @@ const volumeMoves = [
 const overSsh = ['apps/wherry/src/life-cycle/remote-hosts', 'deploy/install.sh', 'scripts/tarball'];
 const upgrade = ['apps/wherry/src/{life-cycle/upgrade,config,daemons}', 'apps/{wherry,kubelet,apiserver}'];
 
-/** The suites of test/hosts. */
-export const hostsSuites: readonly Suite[] = [
+const stories: readonly Suite[] = [
   {
     name: 'join',
     level: 'core',
@@ -36,6 +35,8 @@ export const hostsSuites: readonly Suite[] = [
     covers: ['apps/kubelet/src/network/cni', 'packages/cni'],
     programs: containerd,
     env: { WHERRY_POD_NETWORK: 'none' },
+    // Hosts can also run a clone.
+    isBundled: false,
   },
   {
     name: 'five-hosts',
@@ -289,6 +290,9 @@ export const hostsSuites: readonly Suite[] = [
     }),
   ),
 ];
+
+/** The suites of test/hosts. */
+export const hostsSuites: readonly Suite[] = stories.map((suite) => ({ isBundled: true, ...suite }));
 
 /** Chooses the released version with which the suite creates its hosts. */
 function fromRelease(commit: string): Pick<Suite, 'env' | 'programs'> {

@@ -31,6 +31,7 @@ export const manualSuites: readonly Suite[] = [
     minutes: 6,
     files: 'test/manual/run/!(one-machine).test.ts',
     covers: ['docs', 'deploy/docker'],
+    isBundled: true,
     programs: compose,
   },
   {
@@ -39,6 +40,7 @@ export const manualSuites: readonly Suite[] = [
     minutes: 8,
     files: 'test/manual/first-week/*.test.ts',
     covers: ['docs/first-week.md', 'docs/{first-week,monitoring}', 'apps/wherry/src/life-cycle/remote-hosts'],
+    isBundled: true,
     programs: [
       'ssh:openssh-client',
       'sshd',

@@ -51,6 +51,7 @@ export const nodeSuites: readonly Suite[] = [
     minutes: 5,
     files: 'test/node/plugins/csi-{driver,volumes,bad-input,lost-node}.test.ts',
     covers: ['apps/kubelet/src/{volumes,plugins}', 'examples/csi-loop'],
+    isBundled: true,
     ...onRuntime('docker'),
   },
   {
@@ -59,6 +60,7 @@ export const nodeSuites: readonly Suite[] = [
     minutes: 5,
     files: 'test/node/plugins/csi-crashes.test.ts',
     covers: ['apps/kubelet/src/volumes/csi'],
+    isBundled: true,
     ...onRuntime('docker'),
   },
   {

@@ -1,10 +1,9 @@
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { RestClient } from '@wherry/client';
 import { issue, type KeyPair, readKeyPair } from '@wherry/pki';
 import { ApiserverProcess } from './apiserver-process.ts';
 import { UpstreamProcess } from './upstream-process.ts';
-import { condaProgram } from '../programs.ts';
+import { condaProgram, mainFileOf } from '../programs.ts';
 import { Daemon, wherryDaemon } from '../daemon.ts';
 import { writeKubeconfig } from './write-kubeconfig.ts';
 
@@ -53,7 +52,7 @@ export function daemonCommand(
   isUpstream: boolean,
 ): string[] {
   if (isUpstream) return [join(upstreamFolder(), name.startsWith('kube') ? name : `kube-${name}`)];
-  return [process.execPath, fileURLToPath(new URL(`../../../apps/${name}/src/main.ts`, import.meta.url))];
+  return [process.execPath, mainFileOf(name)];
 }
 
 /** Starts an apiserver with the Node authorizer and NodeRestriction, a controller-manager and a scheduler. */

@@ -2,7 +2,7 @@ import { existsSync, lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import Docker from 'dockerode';
-import { checkoutRoot } from '../programs.ts';
+import { programsFolder } from '../programs.ts';
 import { ok } from '../run.ts';
 
 const docker = new Docker();
@@ -48,7 +48,7 @@ export async function hostState(): Promise<Record<string, unknown>> {
       existsSync(`/proc/sys/net/${name}`) ? readFileSync(`/proc/sys/net/${name}`, 'utf8').trim() : 'absent',
     ]),
     processes: processes
-      .filter((command) => command.includes(`${checkoutRoot}apps/`) || /dockerd|containerd/.test(command))
+      .filter((command) => command.includes(programsFolder) || /dockerd|containerd/.test(command))
       .sort(),
     kubeconfig: existsSync(`${homedir()}/.kube/config`) ? readFileSync(`${homedir()}/.kube/config`, 'utf8') : 'absent',
     places: ['/var/lib/wherry', '/var/lib/kubelet', '/etc/wherry', '/run/wherry', '/var/log/wherry'].filter((path) =>

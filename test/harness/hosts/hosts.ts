@@ -2,6 +2,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { warmCompileCache } from '../../../apps/wherry/src/daemons/compile-cache.ts';
 import { Fabric, type Family } from '../network/fabric.ts';
+import { installedBundle } from '../programs.ts';
 import { Host } from './host.ts';
 import { removeAllButLogs } from './leftovers.ts';
 
@@ -49,7 +50,7 @@ export class Hosts implements AsyncDisposable {
   async start(): Promise<void> {
     await this.fabric.create();
     // The units do not let the daemons write to the cache.
-    await warmCompileCache();
+    if (installedBundle === undefined) await warmCompileCache();
     await this.outside.virtual.powerOn();
     await Promise.all(this.all.map((host) => host.start()));
   }

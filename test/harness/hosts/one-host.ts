@@ -1,5 +1,5 @@
 import { copyFileSync, readFileSync } from 'node:fs';
-import { checkoutRoot, kubectl, programPath } from '../programs.ts';
+import { checkoutRoot, installedBundle, kubectl, programPath, wherry } from '../programs.ts';
 import { ok, run } from '../run.ts';
 
 export const daemonNames = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'] as const;
@@ -24,14 +24,19 @@ export async function up(...flags: string[]): Promise<string> {
     env['PATH'] = `${programPath(runtime)}:${process.env['PATH']}`;
     env['CNI_PATH'] = programPath('cni-plugins');
   }
-  const result = await run(`${checkoutRoot}scripts/up`, args, { env, timeoutMs });
-  if (result.code !== 0) throw new Error(`scripts/up: exit code ${result.code}\n${result.stdout}${result.stderr}`);
+  const result = await run(...commandOf('up', args), { env, timeoutMs });
+  if (result.code !== 0) throw new Error(`up: exit code ${result.code}\n${result.stdout}${result.stderr}`);
   return result.stdout + result.stderr;
 }
 
 /** Removes the cluster with the data of its volumes. */
 export async function down(): Promise<void> {
-  await ok(`${checkoutRoot}scripts/down`, ['--delete-volumes'], { timeoutMs });
+  await ok(...commandOf('down', ['--delete-volumes']), { timeoutMs });
+}
+
+/** Users of a clone run a script, and users of a package run `wherry`. */
+function commandOf(name: 'up' | 'down', args: string[]): [program: string, args: string[]] {
+  return installedBundle ? [wherry, [name, ...args]] : [`${checkoutRoot}scripts/${name}`, args];
 }
 
 /** Creates a namespace, and makes it the default for the commands of this file. Returns a function that deletes it. */

@@ -1,5 +1,5 @@
 import { chmodSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Host } from '../hosts/host.ts';
 import { checkoutRoot, kubectl, programPath, wherry } from '../programs.ts';
 import type { Reader } from './shell.ts';
@@ -10,7 +10,7 @@ import type { Reader } from './shell.ts';
  */
 export function readerHere(bin: string): Reader {
   linkPrograms(bin);
-  return { cwd: checkoutRoot, environment: environmentWith([bin, join(checkoutRoot, 'apps/wherry/bin')]), enter: [] };
+  return { cwd: checkoutRoot, environment: environmentWith([bin, dirname(wherry)]), enter: [] };
 }
 
 /**

@@ -25,7 +25,7 @@ afterAll(() => hosts?.[Symbol.asyncDispose]());
 /** Expects that a command fails, and that the daemons remain the same processes. */
 async function expectRefusal(host: Host, args: string[], message: string): Promise<void> {
   const processes = async (): Promise<string[]> =>
-    (await host.ok(['pgrep', '-af', `main.ts --.*${host.home}`]))
+    (await host.ok(['pgrep', '-af', `.mjs --.*${host.home}`]))
       .split('\n')
       .filter((line) => !line.includes('--check-flags'));
   const before = await processes();

@@ -240,7 +240,7 @@ test('pods on different hosts reach one another by routes, without a tunnel', as
 
 test('a changed setting reaches the daemons of the other hosts when "settings apply" runs there', async () => {
   const schedulersOf = async (host: Host): Promise<string> =>
-    (await host.run(['pgrep', '-af', `apps/scheduler/.*${host.home}/`])).stdout;
+    (await host.run(['pgrep', '-af', `/scheduler.mjs .*${host.home}/`])).stdout;
   expect(await first!.wherryOk(['settings', 'set', 'scheduler.v=4'])).toMatch(
     /Restarted scheduler\.\nRun "wherry settings apply" on the other hosts, one at a time: host2, host3\n$/,
   );

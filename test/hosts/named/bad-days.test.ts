@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
-import { kubectl, wherry } from '../../harness/programs.ts';
+import { kubectl, programsFolder, wherry } from '../../harness/programs.ts';
 import { start } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
 import { waitMs, writerManifest } from './machine.ts';
@@ -54,9 +54,9 @@ test('an up that was killed is completed by the next one', async () => {
 
 test('up changes nothing in a running cluster, and restores its rules', async () => {
   await onMachine('iptables', '--flush');
-  const before = await onMachine('pgrep', '-f', 'apps/(apiserver|kubelet)/');
+  const before = await onMachine('pgrep', '-f', '/(apiserver|kubelet).mjs');
   await onMachine(wherry, 'up', '--name=dev');
-  expect(await onMachine('pgrep', '-f', 'apps/(apiserver|kubelet)/')).toBe(before);
+  expect(await onMachine('pgrep', '-f', '/(apiserver|kubelet).mjs')).toBe(before);
   const tests = hosts.fabric.address(254);
   const refused = await machine.run([
     wherry,
@@ -93,7 +93,7 @@ test('a lost record and damaged credentials of nodes are rebuilt', async () => {
 test('nodes are upgraded if the programs that they ran are gone', async () => {
   await onMachine(wherry, 'down', '--name=dev', '--keep-data');
   const files = globSync(join(machine.folder, 'disk/var/lib/wherry-clusters/dev/{,*/var/lib/wherry/services/}*.json'));
-  for (const file of files) writeFileSync(file, readFileSync(file, 'utf8').replaceAll('/apps/', '/gone/'));
+  for (const file of files) writeFileSync(file, readFileSync(file, 'utf8').replaceAll(programsFolder, '/gone/'));
   const { code, stderr } = await machine.run([wherry, 'up', '--name=dev'], { env, timeoutMs: 800_000 });
   expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringContaining('daemons: upgraded to ') });
   await writerHasStarted(3);

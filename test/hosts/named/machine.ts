@@ -27,9 +27,7 @@ export async function machineState(): Promise<Record<string, unknown>> {
     ...host,
     // The machine's own dockerd does not recognize its mount when it stops, because the sandbox's /var/lib is a bind mount.
     mounts: (host['mounts'] as string[]).filter((line) => !line.includes(' /var/lib/docker ')),
-    processesOfNodes: commands.filter((line) =>
-      /\/apps\/.*main\.ts|dockerd|containerd|\/srv\/|^sleep infinity/.test(line),
-    ),
+    processesOfNodes: commands.filter((line) => /dockerd|containerd|\/srv\/|^sleep infinity/.test(line)),
     files: globSync(['/var/lib/wherry*', '/run/wherry*', '/run/netns', '/etc/wherry*', '/var/log/*']).toSorted(),
     cgroups: globSync(['/sys/fs/cgroup/wherry*', '/sys/fs/cgroup/*/wherry*']),
   };

@@ -140,7 +140,7 @@ test('reset works although all files are damaged', async () => {
     damage(host, [...replaceableFiles(host), 'pki/ca.crt']);
     await host.wherryOk(['reset', '--yes', `--container-runtime-endpoint=${host.runtimeEndpoint}`]);
     expect(replaceableFiles(host)).toEqual([]);
-    expect((await host.run(['pgrep', '-f', `(main|supervise).ts .*${host.home}`])).stdout).toBe('');
+    expect((await host.run(['pgrep', '-f', `.mjs .*${host.home}`])).stdout).toBe('');
   }
 });
 
@@ -154,5 +154,5 @@ test('up rebuilds its files, and down needs none of them', async () => {
   damage(worker, [...replaceableFiles(worker), 'pki/ca.key']);
   await worker.wherryOk(['down']);
   expect(filesOf(worker)).toEqual([]);
-  expect((await worker.run(['pgrep', '-f', `(main|supervise).ts .*${worker.home}`])).stdout).toBe('');
+  expect((await worker.run(['pgrep', '-f', `.mjs .*${worker.home}`])).stdout).toBe('');
 });

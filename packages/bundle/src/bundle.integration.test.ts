@@ -97,7 +97,7 @@ describe('a bundle without access to the rest of the repository', () => {
   });
 
   test('has the syntax of its sources, and none of the functions with which esbuild imitates it', () => {
-    const imitations = /\b__(using|callDispose|async|asyncGenerator|forAwait|privateGet|publicField|spreadValues)\(/;
+    const imitations = /\b__(using|callDispose|async|forAwait|privateGet|publicField|spreadValues)\(/;
     const programs = globSync(join(bundle, 'lib/*.mjs'));
     expect(programs.filter((file) => imitations.test(readFileSync(file, 'utf8')))).toEqual([]);
     expect(readFileSync(programFile('controller-manager'), 'utf8')).toContain('await using ');

@@ -65,6 +65,9 @@ x-scheduler: &scheduler
     interval: 10s
     retries: 12
 
+# The kubelets load br_netfilter from here. Docker itself no longer loads that module since version 27.3.
+x-modules: &modules /lib/modules:/lib/modules:ro
+
 x-node: &node
   image: wherry/node:compose
   pull_policy: never
@@ -145,15 +148,15 @@ services:
     <<: *node
     hostname: node-1
     build: { context: ., dockerfile: deploy/docker/Dockerfile, target: node, args: *build-args }
-    volumes: ['node-1-credentials:/etc/wherry/own:ro', 'node-1:/var/lib/wherry']
+    volumes: ['node-1-credentials:/etc/wherry/own:ro', 'node-1:/var/lib/wherry', *modules]
   node-2:
     <<: *node
     hostname: node-2
-    volumes: ['node-2-credentials:/etc/wherry/own:ro', 'node-2:/var/lib/wherry']
+    volumes: ['node-2-credentials:/etc/wherry/own:ro', 'node-2:/var/lib/wherry', *modules]
   node-3:
     <<: *node
     hostname: node-3
-    volumes: ['node-3-credentials:/etc/wherry/own:ro', 'node-3:/var/lib/wherry']
+    volumes: ['node-3-credentials:/etc/wherry/own:ro', 'node-3:/var/lib/wherry', *modules]
 
   # Deploys the cluster's DNS server and the demo, and is healthy as long as the demo responds. It can also run commands:
   # docker compose exec demo wherry get pods -A

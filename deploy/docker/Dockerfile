@@ -21,7 +21,7 @@ ENTRYPOINT ["node"]
 
 FROM ${NODE_BASE} AS node
 RUN command -v dockerd >/dev/null || { apt-get update \
-  && apt-get install -y --no-install-recommends docker.io iptables iproute2 conntrack rsync kmod tini procps \
+  && apt-get install -y --no-install-recommends docker.io ca-certificates iptables iproute2 conntrack rsync kmod tini procps \
   && rm -rf /var/lib/apt/lists/*; }
 COPY --from=programs /src/.bundle /opt/wherry
 COPY deploy/docker/healthy.mjs /opt/wherry/lib/

@@ -1,5 +1,5 @@
 import { releasedCommits } from '../harness/released.ts';
-import { compose, containerd, daemons, disks } from './presets.ts';
+import { containerd, daemons, disks } from './presets.ts';
 import type { Suite } from './suite.ts';
 
 const lastRelease = releasedCommits.at(-1)!;
@@ -244,7 +244,7 @@ const stories: readonly Suite[] = [
   {
     name: 'compose',
     level: 'all',
-    minutes: 4,
+    minutes: 6,
     files: 'test/hosts/compose/*.test.ts',
     covers: [
       'apps/compose',
@@ -253,7 +253,7 @@ const stories: readonly Suite[] = [
       'docker-compose.yml',
       '.dockerignore',
     ],
-    programs: compose,
+    programs: ['docker-compose', 'bare-base', 'busybox', 'openssl'],
   },
   {
     name: 'upgrade',

@@ -6,7 +6,7 @@ export const daemons = 'apps/{apiserver,controller-manager,scheduler,kubelet,kub
 export const kubectls = ['kubectl-1.20', 'kubectl-1.32', 'kubectl-1.36'];
 export const etcd = ['etcd-3.4', 'etcdctl-3.4'];
 export const containerd = ['containerd-1.7', 'containerd-2.1', 'cni-plugins'];
-export const compose = ['docker-compose', 'tini'];
+export const compose = ['docker-compose', 'tini', 'modprobe:kmod'];
 export const disks = ['mkfs.ext4:e2fsprogs', 'mkfs.xfs:xfsprogs'];
 
 /** Returns the argument of scripts/programs for the module in `folder`, which Debian packages as python3-`name`. */

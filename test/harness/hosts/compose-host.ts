@@ -2,23 +2,40 @@ import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { Daemon } from '../daemon.ts';
-import { kubectl, checkoutRoot } from '../programs.ts';
+import { kubectl, checkoutRoot, programPath } from '../programs.ts';
 import { eventually } from '../wait.ts';
 import { mountsBelow } from './leftovers.ts';
 import { ok } from '../run.ts';
 
+/** Debian's docker-compose, or the program in WHERRY_COMPOSE (`docker compose`, or a path). */
+export const composeCommand: string = process.env['WHERRY_COMPOSE'] ?? 'docker-compose';
+
 const sysResource = 24n;
-const buildTimeoutMs = 300_000;
+const buildTimeoutMs = 900_000;
+const bareImage = 'localhost/wherry/bare:local';
+const buildArguments = {
+  /** The images of deploy/docker/build-bases, with the programs of this machine. */
+  local: { BASE: 'localhost/wherry/base:local', NODE_BASE: 'localhost/wherry/node-base:local', PROGRAMS: 'given' },
+  /** The image of `scripts/programs bare-base`, on which the Dockerfile installs and builds everything itself. */
+  bare: { BASE: bareImage, NODE_BASE: bareImage, PROGRAMS: 'made' },
+};
+
+type Base = keyof typeof buildArguments;
 
 /** The sandbox as a machine with Docker and Compose. */
 export class ComposeHost implements AsyncDisposable {
   readonly folder: string = mkdtempSync('/var/tmp/wherry-compose-');
   readonly #dockerd = new Daemon(join(this.folder, 'dockerd.log'), ['dockerd']);
   readonly #engine = new Docker({ socketPath: join(this.folder, 'docker.sock') });
+  readonly #base: Base;
 
-  /** Starts the machine and creates the images of docker-compose.yml from programs of this machine. */
-  static async start(): Promise<ComposeHost> {
-    const host = new ComposeHost();
+  private constructor(base: Base) {
+    this.#base = base;
+  }
+
+  /** Starts the machine and creates the images of docker-compose.yml. */
+  static async start(base: Base = 'local'): Promise<ComposeHost> {
+    const host = new ComposeHost(base);
     const { folder } = host;
     host.#dockerd.start(
       `--data-root=${folder}/data`,
@@ -27,9 +44,14 @@ export class ComposeHost implements AsyncDisposable {
     );
     await eventually('the engine answers', () => host.docker('version'));
     // Another suite may use this folder of the checkout at the same time.
-    await ok('sh', ['-ec', 'mkdir -p .bundle; mount -t tmpfs tmpfs .bundle; scripts/bundle .bundle']);
-    await host.run(join(checkoutRoot, 'deploy/docker/build-bases'), []);
-    await host.compose('build', '--quiet');
+    await ok('sh', ['-ec', 'mkdir -p .bundle; mount -t tmpfs tmpfs .bundle']);
+    if (base === 'bare') {
+      await host.docker('import', programPath('bare-base.tar'), bareImage);
+    } else {
+      await ok('scripts/bundle', ['.bundle']);
+      await host.run(join(checkoutRoot, 'deploy/docker/build-bases'), []);
+    }
+    await host.compose('build');
     return host;
   }
 
@@ -42,9 +64,8 @@ export class ComposeHost implements AsyncDisposable {
     return this.run('docker', args);
   }
 
-  /** Runs Debian's docker-compose, or the program in WHERRY_COMPOSE (`docker compose`, or a path). */
   compose(...args: string[]): Promise<string> {
-    const [program, ...words] = (process.env['WHERRY_COMPOSE'] ?? 'docker-compose').split(' ') as [string, ...string[]];
+    const [program, ...words] = composeCommand.split(' ') as [string, ...string[]];
     return this.run(program, [...words, ...args], buildTimeoutMs);
   }
 
@@ -115,9 +136,7 @@ export class ComposeHost implements AsyncDisposable {
       DOCKER_HOST: `unix://${this.folder}/docker.sock`,
       COMPOSE_PROJECT_NAME: 'demo',
       COMPOSE_FILE: ['docker-compose.yml', ...(lacks ? ['deploy/docker/capabilities.yml'] : [])].join(':'),
-      BASE: 'localhost/wherry/base:local',
-      NODE_BASE: 'localhost/wherry/node-base:local',
-      PROGRAMS: 'given',
+      ...buildArguments[this.#base],
       PATH: `${process.env['PATH']}:/usr/sbin:/sbin`,
     };
   }

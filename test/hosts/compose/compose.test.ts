@@ -1,8 +1,10 @@
 // These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
-import { globSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { Daemon } from '../../harness/daemon.ts';
 import { ComposeHost } from '../../harness/hosts/compose-host.ts';
-import { checkoutRoot } from '../../harness/programs.ts';
+import { checkoutRoot, programPath } from '../../harness/programs.ts';
+import { ok } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
 
 const demoPort = 30080;
@@ -13,8 +15,8 @@ const upTimeoutMs = 600_000;
 let host: ComposeHost;
 
 beforeAll(async () => {
-  host = await ComposeHost.start();
-}, 600_000);
+  host = await ComposeHost.start('bare');
+}, 1_200_000);
 
 afterAll(async () => {
   await host?.[Symbol.asyncDispose]();
@@ -31,16 +33,20 @@ async function answering(ask: () => Promise<string>, wanted: number): Promise<st
   return [...heard];
 }
 
-test('the files that .dockerignore admits are enough to build the programs', async () => {
-  const stage = ['--target=programs', '--build-arg=BASE', '--build-arg=PROGRAMS', '--file=deploy/docker/Dockerfile'];
-  await host.docker('build', '--tag=sources', ...stage, '.');
-  // The sandbox reaches no registry of npm.
-  const mounts = globSync('{.,apps/*,packages/*}/node_modules', { cwd: checkoutRoot }).map(
-    (path) => `--volume=${checkoutRoot}${path}:/src/${path}:ro`,
-  );
-  const build = ['--entrypoint=node', 'sources', 'packages/bundle/src/write-bundle.ts', '/out'];
-  expect(await host.docker('run', '--rm', ...mounts, ...build)).toContain('MB of programs');
-});
+/** Starts a registry with TLS on the network of the sandbox. Returns an image there, and the registry's certificate. */
+async function startRegistry(): Promise<{ image: string; certificate: string }> {
+  const address = (await ok('hostname', ['-i'])).trim();
+  const pem = join(host.folder, 'registry.pem');
+  const archive = join(host.folder, 'image.tar');
+  const subject = ['-subj', '/CN=registry', '-addext', `subjectAltName=IP:${address}`];
+  await ok('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-keyout', pem, '-out', pem, ...subject]);
+  await ok('tar', ['-chf', archive, '-C', programPath(''), 'busybox']);
+  const command = [process.execPath, `${checkoutRoot}test/harness/node/registry.ts`, archive, '5443'];
+  const registry = new Daemon(`${archive}.log`, command, { REGISTRY_PEM: pem }).start();
+  onTestFinished(() => registry.kill());
+  await eventually('the registry answers', () => ok('curl', ['--cacert', pem, `https://${address}:5443/v2/`]));
+  return { image: `${address}:5443/app:1`, certificate: await ok('openssl', ['x509', '-in', pem]) };
+}
 
 describe('docker-compose.yml', () => {
   test(
@@ -116,6 +122,27 @@ describe('docker-compose.yml', () => {
       await host.kubectl('wait', '--for=condition=Ready', 'node', '--all', '--timeout=60s');
       await host.kubectl('wait', '--for=condition=Ready', 'pod', '-l', 'app=demo', '--timeout=60s');
       expect(await answering(() => host.get(demoPort), 3)).toHaveLength(3);
+    },
+    upTimeoutMs,
+  );
+
+  test.each(nodeNames)('gives %s the public authorities and the kernel modules of the host', async (node) => {
+    await host.compose('exec', '-T', node, 'openssl', 'verify', '/usr/share/ca-certificates/mozilla/ISRG_Root_X1.crt');
+    expect(await host.compose('exec', '-T', node, 'findmnt', '-no', 'OPTIONS', '/lib/modules')).toMatch(/^ro,/);
+  });
+
+  test(
+    "pulls an image over TLS, but only if the node's authorities include that of the registry",
+    async () => {
+      const { image, certificate } = await startRegistry();
+      const pod = ['pulled', `--image=${image}`, '--overrides={"spec":{"nodeName":"node-3"}}'];
+      await host.kubectl('run', ...pod, '--command', '--', '/busybox', 'sleep', '3600');
+      await eventually(async () => expect(await host.kubectl('get', 'events')).toContain('unknown authority'));
+      const trust = 'echo "$0" > /usr/local/share/ca-certificates/test.crt && update-ca-certificates';
+      await host.compose('exec', '-T', 'node-3', 'sh', '-c', trust, certificate);
+      await host.compose('restart', 'node-3');
+      await host.healthy(upTimeoutMs);
+      await host.kubectl('wait', '--for=condition=Ready', 'pod/pulled', '--timeout=110s');
     },
     upTimeoutMs,
   );

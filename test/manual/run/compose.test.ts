@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ComposeHost } from '../../harness/hosts/compose-host.ts';
+import { composeCommand, ComposeHost } from '../../harness/hosts/compose-host.ts';
 import { runPage } from '../../harness/pages/run-page.ts';
 import { readerHere } from '../../harness/pages/readers.ts';
 import { checkoutRoot } from '../../harness/programs.ts';
@@ -15,6 +15,11 @@ describe('docs/compose.md', () => {
   });
   afterAll(() => host?.[Symbol.asyncDispose]());
 
+  test('the local base of the nodes has the public authorities and modprobe', async () => {
+    const script = 'test -s /etc/ssl/certs/ca-certificates.crt && modprobe --version';
+    expect(await host.docker('run', '--rm', '--entrypoint=sh', 'wherry/node:compose', '-c', script)).toContain('kmod');
+  });
+
   test('the commands have the documented results', async () => {
     const here = readerHere(join(host.folder, 'bin'));
     // Variables that a separate machine would not need: the address of the Docker engine, and missing capabilities.
@@ -24,7 +29,7 @@ describe('docs/compose.md', () => {
       ...Object.fromEntries(variables.map((line) => line.split(/=(.*)/s).slice(0, 2))),
     };
     // The suite installs Debian's program, so this reader follows the page's note for Debian 12.
-    const type = (text: string): string => text.replaceAll('docker compose ', 'docker-compose ');
+    const type = (text: string): string => text.replaceAll('docker compose ', `${composeCommand} `);
     await runPage(join(checkoutRoot, 'docs/compose.md'), { reader: () => ({ ...here, environment, type }), waitMs });
     expect(await host.left()).toEqual([]);
   });

@@ -21,9 +21,20 @@ export async function setSysctl(name: string, value: string, log: Logger): Promi
 export async function enableForwarding(families: readonly (4 | 6)[], log: Logger): Promise<void> {
   if (families.includes(4)) await setSysctl('net/ipv4/ip_forward', '1', log);
   if (families.includes(6)) await enableIpv6Forwarding(log);
-  if (!existsSync('/proc/sys/net/bridge')) await runProgram('modprobe', ['br_netfilter']);
+  if (!existsSync('/proc/sys/net/bridge')) await loadBridgeFilter();
   for (const family of families)
     await setSysctl(`net/bridge/bridge-nf-call-${family === 4 ? 'iptables' : 'ip6tables'}`, '1', log);
+}
+
+/** @throws {Error} with a remedy, if the module cannot be loaded */
+export async function loadBridgeFilter(): Promise<void> {
+  try {
+    await runProgram('modprobe', ['br_netfilter']);
+  } catch (error) {
+    throw new Error(
+      `no pod can start without the kernel module br_netfilter (${(error as Error).message}): run "modprobe br_netfilter" as root on the host, outside any container, and add the line br_netfilter to its /etc/modules-load.d/wherry.conf`,
+    );
+  }
 }
 
 /**

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 
 export const checkoutRoot: string = join(import.meta.dirname, '../../');
@@ -5,6 +6,12 @@ export const checkoutRoot: string = join(import.meta.dirname, '../../');
 /** Returns the path of something that scripts/programs has unpacked. */
 export function programPath(name: string): string {
   return resolve(checkoutRoot, process.env['WHERRY_CLIENTS'] ?? '.clients', name);
+}
+
+/** Copies a program of this host into a folder. AppArmor confines the original by its path, and hides files of tests. */
+export function copyOfProgram(name: string, folder: string): string {
+  execFileSync('sh', ['-c', 'install "$(command -v "$0")" "$1"', name, folder]);
+  return join(folder, name);
 }
 
 /** Returns the path of a program from conda-forge. */

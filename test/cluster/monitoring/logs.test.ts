@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { kubectl, checkoutRoot } from '../../harness/programs.ts';
+import { kubectl, checkoutRoot, copyOfProgram } from '../../harness/programs.ts';
 import { ok, start } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
 
@@ -15,7 +15,7 @@ beforeAll(async () => {
   const configuration = join(folder, 'rsyslog.conf');
   const work = `global(workDirectory="${folder}")\n`;
   writeFileSync(configuration, work + documented.replace('/var/log/kubernetes.log', output));
-  collector = start('rsyslogd', ['-n', '-iNONE', '-f', configuration]);
+  collector = start(copyOfProgram('rsyslogd', folder), ['-n', '-iNONE', '-f', configuration]);
 });
 
 afterAll(async () => {

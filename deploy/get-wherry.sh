@@ -90,7 +90,7 @@ check_host() {
 refuse_other_kubernetes() {
   for unit in k3s k3s-agent rke2-server rke2-agent k0scontroller k0sworker snap.microk8s.daemon-kubelite kubelet; do
     if systemctl is-active --quiet "$unit" 2> /dev/null || systemctl is-enabled --quiet "$unit" 2> /dev/null; then
-      fail "this host already has another Kubernetes, the service $unit. Uninstall it, or run \"systemctl disable $unit\" and reboot"
+      fail "this host already has another Kubernetes, the service $unit. Run \"systemctl disable $unit\" and reboot. Do not uninstall it yet: that can delete its store and the data of its volumes. See docs/install.md#a-host-with-k3s"
     fi
   done
 }

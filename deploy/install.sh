@@ -52,6 +52,8 @@ is_used() {
   return 1
 }
 
+has_daemons() { grep -q -s . /etc/systemd/system/wherry-*.service /var/lib/wherry/services/*.json; }
+
 # Returns whether the first VERSION-BUILD has a higher version than the second. A tilde sorts 1.0.0-rc.1 before 1.0.0.
 is_newer() {
   ! printf '%s\n' "${1%-*}" "${2%-*}" | tr - '~' | sort -C -V
@@ -189,7 +191,9 @@ if is_newer "$running" "$name"; then
   echo "  $lib/$running/install.sh --prefix ${prefix:-/}"
 elif [ -n "$running" ]; then
   echo "the daemons of this host still run $running; run \"wherry upgrade\" to upgrade them"
-else
+  command -v rsync > /dev/null ||
+    echo 'warning: rsync is missing, so volumes cannot move to or from this host; run "wherry doctor --install-missing"'
+elif ! has_daemons; then
   for program in dockerd iptables-restore ip conntrack; do
     if PATH=$PATH:/usr/sbin:/sbin command -v $program > /dev/null; then continue; fi
     if [ $program = dockerd ] && command -v containerd > /dev/null; then continue; fi

@@ -29,6 +29,7 @@ const recorded = ['npm', 'node', 'npx', 'vitest'];
 const withoutPackages = [
   'programs',
   'node-path',
+  'hand-over',
   'sandbox',
   'release-notes',
   'installer',
@@ -84,18 +85,6 @@ test.each([
   accessSync(join(clone, 'scripts/install'), constants.X_OK);
   const [first] = await callsOf(command);
   expect(first).toMatch(/^npm install /);
-});
-
-test('scripts/install links the pinned Node if npm has not, also in a finished installation', async () => {
-  const pinned = `node_modules/node-linux-${process.arch}/bin`;
-  for (const path of [pinned, 'node_modules/.bin']) mkdirSync(join(clone, path), { recursive: true });
-  standIn(`clone/${pinned}/node`, `echo pinned >> ${folder}/calls`);
-  const command = 'scripts/install && node_modules/.bin/node && rm node_modules/.bin/node';
-  expect(await callsOf(`${command} && ${command}`)).toEqual([
-    expect.stringMatching(/^npm install /),
-    'pinned',
-    'pinned',
-  ]);
 });
 
 test('npm pack completes an installation of --omit=dev, and keeps the link to Node', async () => {

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { checkoutRoot } from '../harness/programs.ts';
 import { ok, type Result, run } from '../harness/run.ts';
 
-const hostPrograms = 'bash cat chown cp dirname find id ln mkdir readlink rm setpriv sha256sum stat touch uname';
+const hostPrograms = 'bash cat chown cp dirname find ln ls mkdir readlink rm setpriv sha256sum touch uname';
 const asUser = 'setpriv --reuid=4321 --regid=4321 --clear-groups';
 let folder = '';
 let clone = '';
@@ -57,11 +57,14 @@ test.runIf(existsSync('/usr/bin/shasum'))('shasum takes the place of sha256sum, 
   expect(await type(command)).toMatchObject({ code: 0 });
 });
 
-test.each(['release', 'tarball', 'bundle out', 'programs helm'])('scripts/%s says that it needs Linux', async (name) => {
-  writeProgram('bin/uname', 'echo Darwin');
-  const { stdout, stderr } = await type(`scripts/${name}`);
-  expect(stdout + stderr).toContain('needs Linux');
-});
+test.each(['release', 'tarball', 'bundle out', 'programs helm'])(
+  'scripts/%s says that it needs Linux',
+  async (name) => {
+    writeProgram('bin/uname', 'echo Darwin');
+    const { stdout, stderr } = await type(`scripts/${name}`);
+    expect(stdout + stderr).toContain('needs Linux');
+  },
+);
 
 describe.runIf(process.getuid?.() === 0)('in the clone of a user', () => {
   beforeEach(async () => void (await ok('chown', ['-hR', '4321:4321', folder])));

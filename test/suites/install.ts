@@ -1,3 +1,4 @@
+import { pythonModule } from './presets.ts';
 import type { Suite } from './suite.ts';
 
 const bundle = ['packages/bundle', 'scripts/{bundle,tarball}'];
@@ -18,7 +19,8 @@ export const installSuites: readonly Suite[] = [
     minutes: 2,
     files: 'test/install/own-images.test.ts',
     covers: ['docker-compose.yml', 'deploy/docker', 'apps/kubelet/src/images', 'apps/wherry/src/add-ons/images'],
-    programs: ['docker-compose', 'compose-2', 'busybox'],
+    // Compose 1.29 imports distutils, which only setuptools provides since Python 3.12.
+    programs: ['docker-compose', pythonModule('setuptools', 'setuptools'), 'compose-2', 'busybox'],
   },
   {
     name: 'apt',
@@ -39,9 +41,9 @@ export const installSuites: readonly Suite[] = [
   {
     name: 'debian',
     level: 'all',
-    minutes: 5,
+    minutes: 9,
     files: ['test/install/tarball/debian'],
-    covers: ['scripts/tarball', 'deploy/{debian,systemd,install.sh}'],
+    covers: [...bundle, 'deploy/{debian,systemd,install.sh}'],
     programs: ['debootstrap'],
   },
   {
@@ -50,6 +52,14 @@ export const installSuites: readonly Suite[] = [
     minutes: 7,
     files: ['test/install/tarball/installer'],
     covers: ['scripts/installer', 'deploy/{debian,*.sh}', 'apps/wherry/src/life-cycle/steps/install-missing.ts'],
+    programs: ['debootstrap'],
+  },
+  {
+    name: 'clone',
+    level: 'all',
+    minutes: 9,
+    files: ['test/install/tarball/clone'],
+    covers: ['scripts/{install,hand-over,up,down,test,release}', 'apps/wherry/bin'],
     programs: ['debootstrap'],
   },
   {

@@ -79,6 +79,20 @@ test.each([installPackage, installTarball])('%o goes forward and back, and names
   expect(current()).toBe('0.9.0-abc');
 });
 
+test.each([installPackage, installTarball])('%o advises init or join only without daemons', async (install) => {
+  expect(await install('0.9.0')).toContain('wherry init');
+  startDaemons('0.9.0');
+  expect(await install('0.9.0')).not.toContain('wherry init');
+});
+
+test('an upgrade warns if the host lacks rsync', async () => {
+  await installPackage('0.9.0');
+  startDaemons('0.9.0');
+  expect(await installPackage('0.10.0')).not.toContain('rsync');
+  await onHost('rm /usr/bin/rsync');
+  expect(await installPackage('0.11.0')).toMatch(/^warning: rsync is missing.*"wherry doctor --install-missing"/m);
+});
+
 test('a downgrade to other formats is not offered, and the printed command undoes the installation', async () => {
   await installTarball('0.10.0', '/usr', 'store=3');
   startDaemons('0.10.0');

@@ -75,6 +75,11 @@ export function installArguments(manager: PackageManager, packages: readonly str
   return ['-qq', 'install', '-y', '--no-remove', '--no-install-recommends', ...packages];
 }
 
+/** Returns whether this host has the public authorities, with which a container runtime verifies registries. */
+export function hasTrustStore(): boolean {
+  return ['/etc/ssl/certs/ca-certificates.crt', '/etc/pki/ca-trust', '/etc/ssl/ca-bundle.pem'].some(existsSync);
+}
+
 export function isOnPath(program: string): boolean {
   return findOnPath(program) !== undefined;
 }

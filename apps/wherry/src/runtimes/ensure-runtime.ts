@@ -1,8 +1,14 @@
-import { existsSync } from 'node:fs';
 import type { ClusterConfiguration } from '../config/cluster-configuration.ts';
 import { answeringRuntime, installedRuntime, protocolAt } from '../host/choose-runtime.ts';
 import { installPackages } from '../host/install-packages.ts';
-import { findPackageManager, type HostProgram, hostPrograms, isOnPath, packagesOf } from '../host/packages.ts';
+import {
+  findPackageManager,
+  hasTrustStore,
+  type HostProgram,
+  hostPrograms,
+  isOnPath,
+  packagesOf,
+} from '../host/packages.ts';
 import {
   type ClusterPaths,
   defaultContainerdEndpoint,
@@ -12,8 +18,6 @@ import {
 import type { Progress } from '../host/progress.ts';
 import { ensureContainerd, findCniPlugins, stopContainerd } from './containerd.ts';
 import { ensureEngine, stopEngine } from './docker-engine.ts';
-
-const trustStores = ['/etc/ssl/certs/ca-certificates.crt', '/etc/pki/ca-trust'];
 
 /** Chooses the runtime of a new cluster of `wherry up`. */
 export async function chooseUpRuntime(): Promise<string> {
@@ -74,7 +78,7 @@ export async function missingRuntimePrograms(endpoint: string): Promise<HostProg
   const isMissing = async (program: string): Promise<boolean> =>
     !isOnPath(program) && (await protocolAt(endpoint)) === undefined;
   // Debian's runtimes do not depend on the certificates with which they verify registries.
-  const forPulls: HostProgram[] = trustStores.some((path) => existsSync(path)) ? [] : ['CA certificates'];
+  const forPulls: HostProgram[] = hasTrustStore() ? [] : ['CA certificates'];
   if (endpoint === defaultDockerEndpoint) return (await isMissing('dockerd')) ? ['dockerd', ...forPulls] : [];
   if (endpoint === defaultCrioEndpoint && !isOnPath('podman') && (await protocolAt(endpoint))) return ['podman'];
   if (endpoint !== defaultContainerdEndpoint) return [];

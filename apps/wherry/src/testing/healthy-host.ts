@@ -22,6 +22,7 @@ export const healthyHost: HostFacts = {
     liveRestore: true,
   },
   programs: { ip: true, nsenter: true, mount: true, conntrack: true },
+  hasTrustStore: true,
   packageManager: 'apt-get',
   portsTaken: [],
   memory: { totalBytes: 4 * gib, swapBytes: 0 },

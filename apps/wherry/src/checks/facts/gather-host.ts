@@ -4,7 +4,7 @@ import { cpus, hostname, networkInterfaces, release, tmpdir, totalmem } from 'no
 import { dirname } from 'node:path';
 import { isInUserNamespace, ProgramError, runProgram, supportsTmpfsNoswap } from '@wherry/basics';
 import { succeeds } from '../../host/expected-errors.ts';
-import { findPackageManager, isOnPath } from '../../host/packages.ts';
+import { findPackageManager, hasTrustStore, isOnPath } from '../../host/packages.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { effectiveCapabilities, readFileIfExists } from '../../host/processes/proc.ts';
 import { gatherRuntime, type RuntimeFacts } from '../../runtimes/engine-facts.ts';
@@ -47,6 +47,7 @@ export async function gatherHost(question: HostQuery): Promise<HostFacts> {
     programs: Object.fromEntries(
       [...requiredPrograms, { name: 'ctr' }, { name: 'podman' }].map(({ name }) => [name, isOnPath(name)]),
     ),
+    hasTrustStore: hasTrustStore(),
     packageManager: findPackageManager(),
     portsTaken: findPortsInUse(ports, paths),
     memory: { totalBytes: totalmem(), swapBytes: swapBytes() },

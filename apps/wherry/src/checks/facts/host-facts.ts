@@ -19,6 +19,7 @@ export interface HostFacts {
   engine: RuntimeFacts;
   /** Whether the programs that the daemons need are on PATH. */
   programs: Readonly<Record<string, boolean>>;
+  hasTrustStore: boolean;
   packageManager: PackageManager | undefined;
   /** Required ports that are already in use. */
   portsTaken: readonly PortInUse[];

@@ -94,9 +94,10 @@ describe('evaluating the facts of a host', () => {
       'no br_netfilter',
       { modules: { ...healthyHost.modules, br_netfilter: false } },
       'br_netfilter',
-      false,
+      true,
       /br_netfilter is not available/,
     ],
+    ['no authorities', { hasTrustStore: false }, 'CA certificates', false, /no public image can be pulled/],
     ['no vxlan', { modules: { ...healthyHost.modules, vxlan: false } }, 'vxlan', false, /not for host-gw/],
     [
       'a port taken',

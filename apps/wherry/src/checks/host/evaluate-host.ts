@@ -31,12 +31,11 @@ export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker')
     checkEngine(facts),
     ...checkLiveRestore(facts),
     ...checkPrograms(facts),
+    checkTrustStore(facts),
     ...checkSysctls(facts),
     checkModule(facts, 'overlay', 'the layers of container images', false),
     // A container has a stricter check of this module.
-    ...(facts.container
-      ? []
-      : [checkModule(facts, 'br_netfilter', 'Services whose client and endpoint are on the same node', false)]),
+    ...(facts.container ? [] : [checkModule(facts, 'br_netfilter', 'the pod network', true)]),
     checkModule(facts, 'vxlan', 'the pod network backend vxlan (not for host-gw)', false),
     ...checkPorts(facts),
     checkMemory(facts, minMemoryBytes[role]),
@@ -145,6 +144,14 @@ function checkPrograms({ programs: present, packageManager }: HostFacts): Findin
       remedy: installHint(name, packageManager),
     }),
   );
+}
+
+function checkTrustStore({ hasTrustStore, packageManager }: HostFacts): Finding {
+  return finding('CA certificates', hasTrustStore, {
+    found: 'installed',
+    problem: 'the CA certificates of the distribution are not installed: no public image can be pulled',
+    remedy: `run "${installHint('CA certificates', packageManager)}", and restart the container runtime`,
+  });
 }
 
 /** Checks kernel settings. The daemons set them, so it is sufficient that they are writable. */

@@ -25,11 +25,12 @@ import { setupOf } from '../../config/setup.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { installedRuntime, listeningRuntime } from '../../host/choose-runtime.ts';
 import { checkKubeletLink } from '../../host/files/kubelet-link.ts';
-import type { Finding } from '../../host/finding.ts';
+import { finding, type Finding } from '../../host/finding.ts';
 import { readHost, findCompleteHost, isUpHost } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { anyOwnAddress, ownAddresses } from '../../host/network/host-address.ts';
 import { listAddresses, type NodeAddresses, splitAddresses } from '../../host/network/node-addresses.ts';
+import { findPackageManager, installHint, isOnPath } from '../../host/packages.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { findRunningDaemons } from '../../host/processes/running-daemons.ts';
 import { Progress } from '../../host/progress.ts';
@@ -102,6 +103,8 @@ each host.`,
         paths,
         findRunningDaemons(paths).some(({ app }) => app === 'kubelet'),
       ),
+      // A cluster of `up` has no other node to which a volume could move.
+      ...(isUp ? [] : [checkRsync()]),
       ...asMember,
       ...(recordFindings.length > 0 ? [] : await checkScheduledBackups(paths)),
     ];
@@ -154,6 +157,14 @@ async function checkAsMember(paths: ClusterPaths, isRecordReadable: boolean): Pr
   if (host === undefined) return [];
   const checks = [checkMembership(paths, host, new Date()), checkSharedVolumes(paths, host), checkAcme(paths)];
   return (await Promise.all(checks)).flat();
+}
+
+function checkRsync(): Finding {
+  return finding('rsync', isOnPath('rsync'), {
+    found: 'installed',
+    problem: 'rsync is not installed: volumes cannot move to or from this node',
+    remedy: installHint('rsync', findPackageManager()),
+  });
 }
 
 async function checkClocks(paths: ClusterPaths): Promise<Finding[]> {

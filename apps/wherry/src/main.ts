@@ -2,6 +2,10 @@ import process from 'node:process';
 import { runProgram } from '@wherry/command-line/program';
 import { wherryCommands } from './command-list.ts';
 
+// After `su` or `sudo env "PATH=$PATH"`, root has the PATH of a user, which lacks iptables. The daemons inherit it.
+const path = process.env['PATH'] ?? '/usr/bin:/bin';
+if (process.getuid?.() === 0 && !path.split(':').includes('/usr/sbin')) process.env['PATH'] = `${path}:/usr/sbin:/sbin`;
+
 const stop = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => {

@@ -6,7 +6,8 @@ const ladder = {
   api: ['apimachinery'],
   cel: ['apimachinery'],
   'network-policy': ['api', 'apimachinery'],
-  diagnosis: ['network-policy', 'api', 'apimachinery'],
+  scheduling: ['api', 'apimachinery'],
+  diagnosis: ['network-policy', 'scheduling', 'api', 'apimachinery'],
   client: ['api', 'apimachinery'],
   'command-line': ['client', 'api', 'apimachinery'],
   kubectl: ['command-line', 'client', 'api', 'apimachinery', 'streaming', 'pki'],
@@ -266,7 +267,7 @@ module.exports = {
       name: 'no-io-in-api-and-apimachinery',
       severity: 'error',
       from: {
-        path: '^packages/((api|apimachinery|network-policy)/src/|basics/src/(ip|duration|pem|varint)\\.ts)',
+        path: '^packages/((api|apimachinery|network-policy|scheduling)/src/|basics/src/(ip|duration|pem|varint)\\.ts)',
         pathNot: '\\.test\\.ts$',
       },
       to: { dependencyTypes: ['core'] },
@@ -274,7 +275,7 @@ module.exports = {
     {
       name: 'no-io-through-basics',
       severity: 'error',
-      from: { path: '^packages/(api|apimachinery|network-policy)/src/', pathNot: '\\.test\\.ts$' },
+      from: { path: '^packages/(api|apimachinery|network-policy|scheduling)/src/', pathNot: '\\.test\\.ts$' },
       to: { path: '^packages/basics/', pathNot: '/(ip|duration|pem|varint)\\.ts$' },
     },
     {

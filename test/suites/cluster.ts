@@ -155,7 +155,7 @@ export const clusterSuites: readonly Suite[] = [
     level: 'all',
     minutes: 7,
     files: 'test/cluster/why/real/!(upstream).test.ts',
-    covers: ['packages/diagnosis', 'packages/api-commands', 'apps/standalone'],
+    covers: ['packages/{diagnosis,scheduling}', 'packages/api-commands', 'apps/standalone'],
     ...oneHost,
     programs: ['helm'],
   },

@@ -18,7 +18,7 @@ export const simulationSuites: readonly Suite[] = [
     level: 'core',
     minutes: 1,
     files: ['test/sim/control-plane/main.ts', '--seeds=6'],
-    covers: [controlPlane],
+    covers: [controlPlane, 'packages/scheduling'],
     withoutRoot: true,
   },
   {
@@ -26,7 +26,7 @@ export const simulationSuites: readonly Suite[] = [
     level: 'all',
     minutes: 5,
     files: 'test/sim/control-plane/*.test.ts',
-    covers: [controlPlane],
+    covers: [controlPlane, 'packages/scheduling'],
     withoutRoot: true,
   },
   {

@@ -1,10 +1,15 @@
 import { isPodBeingResized, isPodTerminal, type Node, type Pod } from '@wherry/api';
 import { keyOf, type Clock } from '@wherry/client';
-import { isSamePodSpec, nodeChanges, type ClusterEvent } from './framework/cluster-event.ts';
+import {
+  createPodInfo,
+  isSamePodSpec,
+  nodeChanges,
+  type ClusterEvent,
+  type ClusterState,
+  type PodInfo,
+} from '@wherry/scheduling';
 import type { Profiles } from './framework/profile.ts';
 import type { SchedulingQueue } from './framework/scheduling-queue.ts';
-import type { ClusterState } from './state/cluster-state.ts';
-import { createPodInfo, type PodInfo } from './state/pod-info.ts';
 
 interface ClusterChangesOptions {
   readonly state: ClusterState;

@@ -1,9 +1,9 @@
+import type { Plugin } from '@wherry/scheduling';
 import type { PluginFile, ProfileSettings } from './configuration/configuration.ts';
 import { enabledPlugins } from './configuration/enabled-plugins.ts';
 import { extensionPointsOf } from './configuration/extension-points.ts';
 import type { ExtensionPoint } from './configuration/schema.ts';
 import type { ExternalCheck } from './framework/external-check.ts';
-import type { Plugin } from './framework/plugin.ts';
 import type { Profile } from './framework/profile.ts';
 import { builtInPlugins, type PluginHost } from './plugins/index.ts';
 

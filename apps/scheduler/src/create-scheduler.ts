@@ -1,17 +1,16 @@
 import { EventRecorder, type Clock, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import type { Registry } from '@wherry/daemon/metrics';
+import { AssumedVolumes, ClusterState } from '@wherry/scheduling';
 import { ClusterStorage } from './binding/cluster-storage.ts';
 import type { SchedulerConfiguration } from './configuration/configuration.ts';
 import { createProfile } from './create-profile.ts';
 import { connectExtender } from './extenders/post-json.ts';
 import { createHttpExtender } from './extenders/http-extender.ts';
-import { ClusterState } from './state/cluster-state.ts';
 import { Profiles } from './framework/profile.ts';
 import { createSchedulerInformers, type SchedulerInformers } from './informers.ts';
 import { createSchedulerMetrics } from './metrics.ts';
 import { loadPluginFile, type RunningPluginFile } from './plugin-files/load-plugin-file.ts';
-import { AssumedVolumes } from './plugins/volume-binding.ts';
 import { ProfileEvents } from './profile-events.ts';
 import { Scheduler } from './scheduler.ts';
 import { createSchedulerWriter } from './binding/scheduler-writer.ts';

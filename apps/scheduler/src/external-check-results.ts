@@ -1,8 +1,5 @@
-import type { ClusterView } from './state/cluster-state.ts';
+import type { ClusterView, NodeInfo, Plugin, PodInfo, PodRejection } from '@wherry/scheduling';
 import type { ExternalCheck } from './framework/external-check.ts';
-import type { NodeInfo } from './state/node-info.ts';
-import type { Plugin, PodRejection } from './framework/plugin.ts';
-import type { PodInfo } from './state/pod-info.ts';
 import type { Profile } from './framework/profile.ts';
 import type { NoNodeFound } from './framework/schedule-pod.ts';
 import { selectPreemptionCandidate } from './plugins/preemption-victims.ts';

@@ -23,8 +23,8 @@ import {
   type RestClient,
 } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
+import type { WorkloadController } from '@wherry/scheduling';
 import type { ClusterStorage } from './binding/cluster-storage.ts';
-import type { WorkloadController } from './state/workload-selectors.ts';
 import type { Scheduler } from './scheduler.ts';
 
 const activePods = { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' };

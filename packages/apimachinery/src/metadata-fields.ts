@@ -13,3 +13,9 @@ export function dropManagedFields<T extends KubeObject>(object: T): T {
   if (object.metadata.managedFields !== undefined) object.metadata.managedFields = undefined;
   return object;
 }
+
+/** The key of an object in stores and work queues: `namespace/name`, or `name` for a cluster-scoped object. */
+export function keyOf(object: { readonly metadata: KubeObject['metadata'] }): string {
+  const { namespace, name } = object.metadata;
+  return namespace === undefined || namespace === '' ? name : `${namespace}/${name}`;
+}

@@ -53,6 +53,7 @@ const ownPackages = {
   '@wherry/network-policy': '/packages/network-policy/src/index.ts',
   '@wherry/rehearsal/report': '/packages/rehearsal/src/report.ts',
   '@wherry/rehearsal/wording': '/packages/rehearsal/src/wording.ts',
+  '@wherry/scheduling': '/packages/scheduling/src/index.ts',
 } as const;
 
 export const importMap: Readonly<Record<string, string>> = {

@@ -19,6 +19,7 @@ const folders: readonly (readonly [prefix: string, folder: string])[] = [
   ['/packages/diagnosis/src/', 'packages/diagnosis/src/'],
   ['/packages/network-policy/src/', 'packages/network-policy/src/'],
   ['/packages/rehearsal/src/', 'packages/rehearsal/src/'],
+  ['/packages/scheduling/src/', 'packages/scheduling/src/'],
   ...libraryFolders.map((name) => [`/libraries/${name}/`, `node_modules/${name}/`] as const),
 ];
 

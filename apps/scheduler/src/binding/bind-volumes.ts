@@ -10,7 +10,7 @@ import {
   type PersistentVolumeClaim,
 } from '@wherry/api';
 import { keyOf, type Clock, type RestClient } from '@wherry/client';
-import type { VolumeStorage, VolumeAssignments } from '../plugins/volume-binding.ts';
+import type { VolumeAssignments, VolumeStorage } from '@wherry/scheduling';
 
 /** The cached claims and volumes, with a notification after each change. */
 export interface WatchedVolumeStorage extends Pick<VolumeStorage, 'claim' | 'volume'> {

@@ -1,4 +1,4 @@
-import type { PodInfo } from '../state/pod-info.ts';
+import type { PodInfo } from '@wherry/scheduling';
 import type { Profile } from '../framework/profile.ts';
 import type { Stopwatch } from '../framework/stopwatch.ts';
 

@@ -20,8 +20,8 @@ import {
 } from '@wherry/api';
 import { Informer, keyOf, systemClock, type Clock, type Indexers, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
+import type { VolumeAssignments, VolumeStorage } from '@wherry/scheduling';
 import { bindVolumes, type WatchedVolumeStorage } from './bind-volumes.ts';
-import type { VolumeStorage, VolumeAssignments } from '../plugins/volume-binding.ts';
 
 /** Caches the claims, volumes and storage classes of the cluster, and the objects of its CSI drivers. */
 export class ClusterStorage implements VolumeStorage, WatchedVolumeStorage {

@@ -1,7 +1,7 @@
 import { isNotFound } from '@wherry/apimachinery';
 import type { EventRecorder } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
-import type { PodInfo } from '../state/pod-info.ts';
+import type { PodInfo } from '@wherry/scheduling';
 import type { SchedulerWriter } from './scheduler-writer.ts';
 
 interface Shell {

@@ -1,7 +1,7 @@
 import { isConflict, isNotFound } from '@wherry/apimachinery';
 import { ConnectionError, isUnknownOutcome } from '@wherry/client';
+import type { PodInfo } from '@wherry/scheduling';
 import type { Profile } from '../framework/profile.ts';
-import type { PodInfo } from '../state/pod-info.ts';
 import { BindError } from './binding-cycle.ts';
 
 /**

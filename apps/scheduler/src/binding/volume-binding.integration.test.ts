@@ -20,11 +20,11 @@ import { Registry } from '@wherry/daemon/metrics';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { eventually } from '@wherry/harness/wait';
+import { AssumedVolumes } from '@wherry/scheduling';
 import { ClusterStorage } from './cluster-storage.ts';
 import { createDefaultProfiles } from '../testing/default-profile.ts';
 import { createSchedulerInformers } from '../informers.ts';
 import { createSchedulerMetrics } from '../metrics.ts';
-import { AssumedVolumes } from '../plugins/volume-binding.ts';
 import { Scheduler } from '../scheduler.ts';
 import { createSchedulerWriter } from './scheduler-writer.ts';
 

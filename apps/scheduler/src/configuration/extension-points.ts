@@ -1,4 +1,4 @@
-import type { Plugin } from '../framework/plugin.ts';
+import type { Plugin } from '@wherry/scheduling';
 import { extensionPoints, type ExtensionPoint } from './schema.ts';
 
 /** Returns the extension points that a plugin implements. */

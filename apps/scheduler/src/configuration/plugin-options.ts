@@ -7,9 +7,8 @@ import {
   isQualifiedName,
   type FieldError,
 } from '@wherry/apimachinery';
+import type { FitOptions, ScoringStrategy, ShapePoint } from '@wherry/scheduling';
 import type { PluginOptions } from '../plugins/index.ts';
-import type { FitOptions } from '../plugins/node-resources-fit.ts';
-import type { ScoringStrategy, ShapePoint } from '../plugins/scoring-strategy.ts';
 import type { PluginArgs } from './schema.ts';
 import { validateNodeAffinity } from './validate-node-affinity.ts';
 

@@ -1,5 +1,5 @@
 import { fieldDuplicate, fieldForbidden, fieldInvalid, type FieldError } from '@wherry/apimachinery';
-import type { Plugin } from '../framework/plugin.ts';
+import type { Plugin } from '@wherry/scheduling';
 import { enabledPlugins, type AvailablePlugins } from './enabled-plugins.ts';
 import { extensionPoints, type ExtensionPoint, type PluginsConfiguration, type PluginSet } from './schema.ts';
 

@@ -1,8 +1,8 @@
 import type { Pod } from '@wherry/api';
 import type { Logger } from '@wherry/daemon';
+import { maxNodeScore, type PreemptionCandidate } from '@wherry/scheduling';
 import type { ExtenderSettings } from '../configuration/configuration.ts';
 import type { ExternalCheck } from '../framework/external-check.ts';
-import { maxNodeScore, type PreemptionCandidate } from '../framework/plugin.ts';
 import {
   createBindingArgs,
   createExtenderArgs,

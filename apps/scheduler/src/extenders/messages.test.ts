@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { NodeInfo } from '../state/node-info.ts';
-import { createPodInfo } from '../state/pod-info.ts';
+import { createPodInfo, NodeInfo } from '@wherry/scheduling';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
 import {
   createBindingArgs,

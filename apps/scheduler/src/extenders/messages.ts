@@ -1,7 +1,5 @@
 import { isMap, type JsonMap } from '@wherry/apimachinery';
-import type { NodeInfo } from '../state/node-info.ts';
-import type { PreemptionCandidate, PodRejection } from '../framework/plugin.ts';
-import type { PodInfo } from '../state/pod-info.ts';
+import type { NodeInfo, PodInfo, PodRejection, PreemptionCandidate } from '@wherry/scheduling';
 
 /**
  * The messages of upstream's extender API (k8s.io/kube-scheduler/extender/v1). Their fields have capital letters.

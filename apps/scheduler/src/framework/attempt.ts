@@ -1,8 +1,12 @@
-import type { ClusterView } from '../state/cluster-state.ts';
-import type { CycleState } from './cycle-state.ts';
-import type { NodeInfo } from '../state/node-info.ts';
-import type { SchedulingAttempt, NodeRejection, Plugin } from './plugin.ts';
-import type { PodInfo } from '../state/pod-info.ts';
+import type {
+  ClusterView,
+  CycleState,
+  NodeInfo,
+  NodeRejection,
+  Plugin,
+  PodInfo,
+  SchedulingAttempt,
+} from '@wherry/scheduling';
 
 /** Runs the Filter plugins for one pod, on current nodes or on copies with hypothetical changes. */
 export class FilterAttempt implements SchedulingAttempt {

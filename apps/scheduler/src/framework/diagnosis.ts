@@ -1,4 +1,4 @@
-import type { SchedulingDiagnosis, PodRejection, PreemptionCandidate } from './plugin.ts';
+import type { PodRejection, PreemptionCandidate, SchedulingDiagnosis } from '@wherry/scheduling';
 
 export const noNodesMessage = 'no nodes available to schedule pods';
 

@@ -1,7 +1,4 @@
-import type { ClusterView } from '../state/cluster-state.ts';
-import type { NodeInfo } from '../state/node-info.ts';
-import type { PreemptionCandidate, PodRejection } from './plugin.ts';
-import type { PodInfo } from '../state/pod-info.ts';
+import type { ClusterView, NodeInfo, PodInfo, PodRejection, PreemptionCandidate } from '@wherry/scheduling';
 
 /**
  * A plugin file (a plugin that a user has written) or an HTTP extender of a profile. It answers asynchronously, and the

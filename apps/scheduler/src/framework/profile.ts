@@ -1,6 +1,6 @@
 import type { Pod } from '@wherry/api';
+import type { Plugin } from '@wherry/scheduling';
 import type { ExternalCheck } from './external-check.ts';
-import type { Plugin } from './plugin.ts';
 
 export const defaultSchedulerName = 'default-scheduler';
 

@@ -1,11 +1,10 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { ClusterState, createPodInfo, type PodInfo } from '@wherry/scheduling';
 import { defaultProfile } from '../testing/default-profile.ts';
-import { ClusterState } from '../state/cluster-state.ts';
 import { fitErrorMessage } from './diagnosis.ts';
 import { nodeFixture, podFixture, type NodeFixtureOptions, type PodFixtureOptions } from '../testing/pod-fixture.ts';
-import { createPodInfo, type PodInfo } from '../state/pod-info.ts';
 import { schedulePod } from './schedule-pod.ts';
 
 const directory = new URL('../testdata/', import.meta.url);

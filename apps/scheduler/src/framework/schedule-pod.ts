@@ -1,16 +1,16 @@
-import { FilterAttempt } from './attempt.ts';
-import type { ClusterView } from '../state/cluster-state.ts';
-import { CycleState } from './cycle-state.ts';
-import type { NodeInfo } from '../state/node-info.ts';
 import {
+  CycleState,
   maxNodeScore,
+  type ClusterView,
+  type NodeInfo,
+  type Plugin,
+  type PodInfo,
+  type PodRejection,
+  type PostFilterResult,
   type SchedulingAttempt,
   type SchedulingDiagnosis,
-  type Plugin,
-  type PostFilterResult,
-  type PodRejection,
-} from './plugin.ts';
-import type { PodInfo } from '../state/pod-info.ts';
+} from '@wherry/scheduling';
+import { FilterAttempt } from './attempt.ts';
 import type { Profile } from './profile.ts';
 import type { Stopwatch } from './stopwatch.ts';
 

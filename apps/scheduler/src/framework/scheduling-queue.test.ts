@@ -1,8 +1,7 @@
 import { expect, test, vi } from 'vitest';
+import { ClusterState, createPodInfo, type PodInfo } from '@wherry/scheduling';
 import { defaultProfiles } from '../testing/default-profile.ts';
-import { ClusterState } from '../state/cluster-state.ts';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
-import { createPodInfo, type PodInfo } from '../state/pod-info.ts';
 import { SchedulingQueue, type QueuedPod } from './scheduling-queue.ts';
 import { Heap } from './heap.ts';
 

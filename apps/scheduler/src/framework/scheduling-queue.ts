@@ -1,7 +1,5 @@
-import { eventLabel, type ClusterEvent } from './cluster-event.ts';
+import { eventLabel, type ClusterEvent, type Plugin, type PodInfo } from '@wherry/scheduling';
 import { Heap } from './heap.ts';
-import type { Plugin } from './plugin.ts';
-import type { PodInfo } from '../state/pod-info.ts';
 import type { Profiles } from './profile.ts';
 import type { Stopwatch } from './stopwatch.ts';
 

@@ -1,11 +1,9 @@
 import type { Node, Pod } from '@wherry/api';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { ClusterState, createPodInfo, nodeChanges, type PodInfo } from '@wherry/scheduling';
 import { defaultProfile, defaultProfiles } from '../testing/default-profile.ts';
-import { nodeChanges } from './cluster-event.ts';
-import { ClusterState } from '../state/cluster-state.ts';
 import { nodeFixture, podFixture, type NodeFixtureOptions, type PodFixtureOptions } from '../testing/pod-fixture.ts';
-import { createPodInfo, type PodInfo } from '../state/pod-info.ts';
 import { schedulePod, type NoNodeFound } from './schedule-pod.ts';
 import { SchedulingQueue, type QueuedPod } from './scheduling-queue.ts';
 import { cases } from '@wherry/harness/cases';

@@ -1,10 +1,8 @@
+import type { ClusterView, Plugin, PodInfo, PodRejection } from '@wherry/scheduling';
 import { PluginError } from '../binding/binding-cycle.ts';
 import type { PluginFile } from '../configuration/configuration.ts';
 import type { LoadedPluginFile } from '../create-profile.ts';
-import type { ClusterView } from '../state/cluster-state.ts';
 import type { ExternalCheck } from '../framework/external-check.ts';
-import type { Plugin, PodRejection } from '../framework/plugin.ts';
-import type { PodInfo } from '../state/pod-info.ts';
 import { PluginRunner, type NodePluginCall } from './plugin-runner.ts';
 
 export interface RunningPluginFile extends LoadedPluginFile {

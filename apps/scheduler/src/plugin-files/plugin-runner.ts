@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import type { Pod } from '@wherry/api';
+import type { NodeInfo } from '@wherry/scheduling';
 import type { PluginFile } from '../configuration/configuration.ts';
-import type { NodeInfo } from '../state/node-info.ts';
 import type { PluginMethod, PluginReply, PluginThreadData } from './messages.ts';
 import { SentNodes } from './sent-nodes.ts';
 

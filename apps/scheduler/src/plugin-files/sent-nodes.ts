@@ -1,5 +1,5 @@
 import type { Node, Pod } from '@wherry/api';
-import type { NodeInfo } from '../state/node-info.ts';
+import type { NodeInfo } from '@wherry/scheduling';
 import type { NodeUpdate } from './messages.ts';
 
 interface SentNode {

@@ -1,5 +1,4 @@
-import type { Plugin } from '../framework/plugin.ts';
-import type { PodInfo } from '../state/pod-info.ts';
+import type { Plugin, PodInfo } from '@wherry/scheduling';
 
 export type BindPod = (info: PodInfo, nodeName: string, signal: AbortSignal) => Promise<void>;
 

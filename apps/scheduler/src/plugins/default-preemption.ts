@@ -1,14 +1,14 @@
 import { getCondition } from '@wherry/api';
-import { fitErrorMessage } from '../framework/diagnosis.ts';
-import type { NodeInfo } from '../state/node-info.ts';
 import type {
+  NodeInfo,
+  Plugin,
+  PodInfo,
+  PodRejection,
+  PreemptionCandidate,
   SchedulingAttempt,
   SchedulingDiagnosis,
-  Plugin,
-  PreemptionCandidate,
-  PodRejection,
-} from '../framework/plugin.ts';
-import type { PodInfo } from '../state/pod-info.ts';
+} from '@wherry/scheduling';
+import { fitErrorMessage } from '../framework/diagnosis.ts';
 import { selectPreemptionCandidate, selectVictims } from './preemption-victims.ts';
 
 const notHelpful: PodRejection = { unresolvable: true, reasons: ['Preemption is not helpful for scheduling'] };

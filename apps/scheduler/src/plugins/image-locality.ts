@@ -1,4 +1,4 @@
-import { maxNodeScore, type Plugin } from '../framework/plugin.ts';
+import { maxNodeScore, type Plugin } from '@wherry/scheduling';
 
 const megabyte = 1024 * 1024;
 const minBytes = 23 * megabyte;

@@ -1,34 +1,23 @@
-import type { Plugin } from '../framework/plugin.ts';
+import {
+  AssumedVolumes,
+  filterPlugins,
+  listedStorage,
+  type FilterOptions,
+  type Plugin,
+  type VolumeStorage,
+} from '@wherry/scheduling';
 import { defaultBinder, type BindPod } from './default-binder.ts';
 import { defaultPreemption, type PreemptionOptions } from './default-preemption.ts';
 import { imageLocality } from './image-locality.ts';
-import { interPodAffinity, type InterPodAffinityOptions } from './topology/inter-pod-affinity.ts';
-import { nodeAffinity, type NodeAffinityOptions } from './topology/node-affinity.ts';
-import { nodeDeclaredFeatures } from './node-declared-features.ts';
-import { nodeName } from './node-name.ts';
-import { nodePorts } from './node-ports.ts';
-import { nodeVolumeLimits } from './node-volume-limits.ts';
-import { volumeZone } from './volume-zone.ts';
-import { volumeRestrictions } from './volume-restrictions.ts';
 import {
   nodeResourcesBalancedAllocation,
   type BalancedAllocationOptions,
 } from './node-resources-balanced-allocation.ts';
-import { nodeResourcesFit, type FitOptions } from './node-resources-fit.ts';
-import { nodeUnschedulable } from './node-unschedulable.ts';
-import { podTopologySpread, type PodTopologySpreadOptions } from './topology/pod-topology-spread.ts';
 import { prioritySort } from './priority-sort.ts';
 import { schedulingGates } from './scheduling-gates.ts';
-import { taintToleration } from './taint-toleration.ts';
-import { AssumedVolumes, volumeBinding, type VolumeStorage, type VolumeBindingOptions } from './volume-binding.ts';
 
 /** The options of the built-in plugins, by plugin name. Options that are not configured have their default values. */
-export interface PluginOptions {
-  readonly NodeAffinity: NodeAffinityOptions;
-  readonly NodeResourcesFit: FitOptions;
-  readonly VolumeBinding: VolumeBindingOptions;
-  readonly PodTopologySpread: PodTopologySpreadOptions;
-  readonly InterPodAffinity: InterPodAffinityOptions;
+export interface PluginOptions extends FilterOptions {
   readonly DefaultPreemption: PreemptionOptions;
   readonly NodeResourcesBalancedAllocation: BalancedAllocationOptions;
 }
@@ -42,17 +31,7 @@ export interface PluginHost {
 
 /** An empty storage, for schedulers whose pods have no volumes. */
 export const emptyVolumeStorage: Pick<PluginHost, 'storage' | 'assumedVolumes'> = {
-  storage: {
-    claim: () => undefined,
-    volume: () => undefined,
-    volumesOf: () => [],
-    storageClass: () => undefined,
-    capacitiesOf: () => [],
-    csiDriver: () => undefined,
-    csiNode: () => undefined,
-    attachmentsOn: () => [],
-    bind: async () => undefined,
-  },
+  storage: listedStorage({}),
   assumedVolumes: new AssumedVolumes(),
 };
 
@@ -61,22 +40,10 @@ export function builtInPlugins({ bind, storage, assumedVolumes }: PluginHost, op
   return [
     schedulingGates,
     prioritySort,
-    nodeUnschedulable,
-    nodeName,
-    taintToleration,
-    nodeAffinity(options.NodeAffinity),
-    nodePorts,
-    nodeResourcesFit(options.NodeResourcesFit),
-    volumeRestrictions(storage),
-    nodeVolumeLimits(storage),
-    volumeBinding(storage, assumedVolumes, options.VolumeBinding),
-    volumeZone(storage),
-    podTopologySpread(options.PodTopologySpread),
-    interPodAffinity(options.InterPodAffinity),
+    ...filterPlugins(storage, assumedVolumes, options),
     defaultPreemption(options.DefaultPreemption),
     nodeResourcesBalancedAllocation(options.NodeResourcesBalancedAllocation),
     imageLocality,
     defaultBinder(bind),
-    nodeDeclaredFeatures,
   ];
 }

@@ -1,7 +1,4 @@
-import type { NodeInfo } from '../state/node-info.ts';
-import { maxNodeScore, type Plugin } from '../framework/plugin.ts';
-import type { PodInfo } from '../state/pod-info.ts';
-import { resourceUseWithPod } from './resource-score.ts';
+import { maxNodeScore, resourceUseWithPod, type NodeInfo, type Plugin, type PodInfo } from '@wherry/scheduling';
 
 export interface BalancedAllocationOptions {
   /** Names of the resources whose use is balanced, such as `cpu` and `memory`. */

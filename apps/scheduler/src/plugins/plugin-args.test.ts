@@ -1,17 +1,20 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import {
+  ClusterState,
+  createNodeScorer,
+  createPodInfo,
+  CycleState,
+  type ScoringStrategy,
+  type VolumeStorage,
+} from '@wherry/scheduling';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { createProfile } from '../create-profile.ts';
-import { ClusterState } from '../state/cluster-state.ts';
-import { CycleState } from '../framework/cycle-state.ts';
 import { fitErrorMessage } from '../framework/diagnosis.ts';
-import { createPodInfo } from '../state/pod-info.ts';
 import type { Profile } from '../framework/profile.ts';
 import { schedulePod } from '../framework/schedule-pod.ts';
 import { nodeFixture, podFixture, type NodeFixtureOptions, type PodFixtureOptions } from '../testing/pod-fixture.ts';
 import { emptyVolumeStorage } from './index.ts';
-import { createNodeScorer, type ScoringStrategy } from './scoring-strategy.ts';
-import type { VolumeStorage } from './volume-binding.ts';
 
 /** The profile with the given arguments, and optionally only some plugins for Score. */
 function profileWith(pluginConfig: string, ...score: string[]): Profile {

@@ -1,9 +1,7 @@
 import { labelSelectorRequirements, matchesLabelRequirements } from '@wherry/apimachinery';
 import type { PodDisruptionBudget } from '@wherry/api';
 import { ascending } from '@wherry/basics/compare';
-import type { NodeInfo } from '../state/node-info.ts';
-import type { SchedulingAttempt, PreemptionCandidate, PodRejection } from '../framework/plugin.ts';
-import type { PodInfo } from '../state/pod-info.ts';
+import type { NodeInfo, PodInfo, PodRejection, PreemptionCandidate, SchedulingAttempt } from '@wherry/scheduling';
 
 const noVictims: PodRejection = { unresolvable: true, reasons: ['No preemption victims found for incoming pod'] };
 

@@ -1,4 +1,4 @@
-import type { Plugin } from '../framework/plugin.ts';
+import type { Plugin } from '@wherry/scheduling';
 
 /** Sorts the queue by priority, and pods of the same priority by their waiting time. */
 export const prioritySort: Plugin = {

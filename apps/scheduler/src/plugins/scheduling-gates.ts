@@ -1,4 +1,4 @@
-import type { Plugin } from '../framework/plugin.ts';
+import type { Plugin } from '@wherry/scheduling';
 
 /** Keeps pods with scheduling gates out of the queue. */
 export const schedulingGates: Plugin = {

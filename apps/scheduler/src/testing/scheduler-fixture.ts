@@ -1,10 +1,10 @@
 import type { Pod } from '@wherry/api';
 import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
+import { ClusterState } from '@wherry/scheduling';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import type { ExtenderConfiguration, ProfileConfiguration } from '../configuration/schema.ts';
 import { createProfiles } from '../create-scheduler.ts';
-import { ClusterState } from '../state/cluster-state.ts';
 import type { RunningPluginFile } from '../plugin-files/load-plugin-file.ts';
 import { emptyVolumeStorage } from '../plugins/index.ts';
 import { createSchedulerMetrics } from '../metrics.ts';

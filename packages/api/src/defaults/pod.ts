@@ -2,6 +2,7 @@ import type { Container, EphemeralContainer } from '../types/core/container.ts';
 import type { PodStatus } from '../types/core/pod-status.ts';
 import type { Pod, PodSpec } from '../types/core/pod.ts';
 import type { HTTPGetAction, LifecycleHandler, Probe } from '../types/core/probe.ts';
+import { defaultRequestsAndHostPorts } from '../logic/scheduling.ts';
 import { defaultPullPolicy } from './pull-policy.ts';
 import { defaultResourceList } from './resource-list.ts';
 import { defaultFieldRef, defaultVolume } from './storage.ts';
@@ -48,10 +49,9 @@ function defaultHttpGet(action: HTTPGetAction): void {
 export function defaultPod(pod: Pod): void {
   const { spec } = pod;
   // These defaults only apply to pods, not to pod templates.
-  for (const container of [...spec.containers, ...(spec.initContainers ?? [])]) defaultRequestsFromLimits(container);
+  defaultRequestsAndHostPorts(spec);
   spec.enableServiceLinks ??= true;
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
-  if (spec.hostNetwork === true) defaultHostPorts(spec);
   defaultPodSpec(spec);
   if (pod.status !== undefined) defaultPodIps(pod.status);
 }
@@ -78,15 +78,4 @@ export function defaultPodSpec(spec: PodSpec): void {
   for (const container of spec.initContainers ?? []) defaultContainer(container);
   for (const container of spec.containers) defaultContainer(container);
   for (const container of spec.ephemeralContainers ?? []) defaultContainer(container);
-}
-
-function defaultHostPorts(spec: PodSpec): void {
-  for (const container of [...spec.containers, ...(spec.initContainers ?? [])]) {
-    for (const port of container.ports ?? []) if (!port.hostPort) port.hostPort = port.containerPort;
-  }
-}
-
-function defaultRequestsFromLimits({ resources }: Container): void {
-  if (resources?.limits === undefined) return;
-  resources.requests = { ...resources.limits, ...resources.requests };
 }

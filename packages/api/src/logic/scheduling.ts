@@ -81,3 +81,11 @@ export function findUntoleratedTaint(
     (taint) => effects.includes(taint.effect) && !tolerations?.some((toleration) => toleratesTaint(toleration, taint)),
   );
 }
+
+/** Sets the defaults that matter for scheduling, and that a pod gets but its template does not. */
+export function defaultRequestsAndHostPorts(spec: Pod['spec']): void {
+  for (const { resources, ports } of [...spec.containers, ...(spec.initContainers ?? [])]) {
+    if (resources?.limits !== undefined) resources.requests = { ...resources.limits, ...resources.requests };
+    if (spec.hostNetwork === true) for (const port of ports ?? []) port.hostPort ||= port.containerPort;
+  }
+}

@@ -1,11 +1,7 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import type { ObjectReference } from '@wherry/api';
 
-/** The key of an object in stores and work queues: `namespace/name`, or `name` for a cluster-scoped object. */
-export function keyOf(object: { readonly metadata: KubeObject['metadata'] }): string {
-  const { namespace, name } = object.metadata;
-  return namespace === undefined || namespace === '' ? name : `${namespace}/${name}`;
-}
+export { keyOf } from '@wherry/apimachinery/metadata-fields';
 
 export function splitKey(key: string): { namespace: string; name: string } {
   const slash = key.indexOf('/');

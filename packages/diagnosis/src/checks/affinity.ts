@@ -4,7 +4,7 @@ import { claimKeysOfPod, findUntoleratedTaint } from '@wherry/api/pod-logic';
 import { formatLabelSelector, matchesLabelSelector } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Reason } from '../reasons.ts';
-import { otherNamespaceOf, repels, sharedHostPorts } from '../repairs/placement.ts';
+import { otherNamespaceOf, repellingPods, sharedHostPorts } from '../repairs/placement.ts';
 import { wantedPods } from '../repairs/quotas.ts';
 import { listNames, namesOf, titleOf } from '../wording.ts';
 import { describeCandidates } from './claims.ts';
@@ -66,10 +66,7 @@ export function describeRule(view: ClusterView, pod: Pod, reason: Reason): strin
 /** Names the pods or nodes that make a rule fail, although the rule itself may be right. */
 function describeOtherParty(view: ClusterView, pod: Pod, reason: Reason): string[] {
   const { affinity, topologySpreadConstraints = [], tolerations } = pod.spec;
-  if (reason === 'PodAntiAffinity') {
-    const repelling = view.list('Pod', pod.metadata.namespace).filter((other) => repels(other, pod));
-    return describeRivals(view, pod, repelling, 'The rule belongs to');
-  }
+  if (reason === 'PodAntiAffinity') return describeRivals(view, pod, repellingPods(view, pod), 'The rule belongs to');
   if (reason === 'PodAffinity')
     return (affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
       .flatMap((term) => otherNamespaceOf(view, pod, term) ?? [])

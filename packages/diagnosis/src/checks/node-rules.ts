@@ -1,15 +1,21 @@
+// Explains the rejections of the scheduler's filters, and gives their repairs.
 import type { Container, Node, Pod, Taint } from '@wherry/api';
-import { findUntoleratedTaint, isPodTerminal, matchesNodeAffinity, podRequests } from '@wherry/api/pod-logic';
+import { findUntoleratedTaint, matchesNodeAffinity } from '@wherry/api/pod-logic';
 import {
   compareQuantities,
   formatLabels,
   formatQuantity,
   quantityFromMilliValue,
   quantityFromValue,
-  quantityMilliValue,
-  quantityValue,
   type KubeObject,
 } from '@wherry/apimachinery';
+import {
+  NodeFilters,
+  type NodeInfo,
+  type NodeRejection,
+  type NodeResources,
+  type PodRejection,
+} from '@wherry/scheduling';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Reason } from '../reasons.ts';
 import { commandOn, kubectl, note } from '../repairs/commands.ts';
@@ -37,15 +43,19 @@ export interface Exclusion {
   readonly isFreedByPods?: boolean;
 }
 
-type Amounts = Map<string, number>;
-type Rule = (view: ClusterView, pod: Pod, nodes: readonly Node[]) => Exclusion[];
+/** A resource of which a pod requests more than any node has free. */
+interface Shortage {
+  readonly name: string;
+  readonly wanted: number;
+  readonly free: number;
+}
 
 interface ReportedRule extends Pick<Exclusion, 'reason' | 'message'> {
   readonly pattern: RegExp;
   readonly repair: (view: ClusterView, pod: Pod) => string;
 }
 
-/** Rules that only the scheduler's message reveals, by a part of this message. */
+/** The rules that depend on other pods or on volumes, by a part of the scheduler's message. */
 const reportedRules: readonly ReportedRule[] = [
   {
     pattern: /free ports/,
@@ -104,40 +114,93 @@ const reportedRules: readonly ReportedRule[] = [
 ];
 
 /**
- * Applies the rules of the scheduler that depend on one node alone. Each rule sees the nodes that the earlier ones have
- * left. The scheduler's own message counts the nodes, but does not name them.
+ * Returns the nodes that the filters for labels, taints and resources reject. Each rule gets the nodes that the earlier
+ * ones have left. The scheduler's own message counts the nodes, but does not name them.
  */
-export function excludeNodes(view: ClusterView, pod: Pod): Exclusion[] {
-  let left = view.list('Node');
-  return [byLabels, byTaints, byResources].flatMap((rule: Rule) => {
-    const found = rule(view, pod, left).filter(({ nodes }) => nodes.length > 0);
-    const excluded = new Set(found.flatMap(({ nodes }) => nodes));
-    left = left.filter((node) => !excluded.has(node));
-    return found;
-  });
+export function excludeNodes(view: ClusterView, pod: Pod, filters = filtersOf(view)): Exclusion[] {
+  const rejectionsOf = filters.examine(pod);
+  const left = new Map(view.list('Node').map((node) => [node, rejectionsOf(node)]));
+  const take = (matches: (rejected: NodeRejection) => boolean): Node[] => {
+    const nodes = [...left].filter(([, rejections]) => rejections.some(matches)).map(([node]) => node);
+    for (const node of nodes) left.delete(node);
+    return nodes;
+  };
+  const unlabelled = take(({ plugin }) => plugin === 'NodeAffinity');
+  const tainted = take(({ plugin }) => plugin === 'NodeUnschedulable' || plugin === 'TaintToleration');
+  const exclusions = [...explainLabels(view, pod, unlabelled), ...explainTaints(view, pod, tainted)];
+  for (const [name, wanted] of Object.entries({ pods: 1, ...amountsOf(filters.newPodInfo(pod).requests) })) {
+    const reason = name === 'pods' ? 'Too many pods' : `Insufficient ${name}`;
+    const nodes = take(({ rejection }) => rejection.reasons.includes(reason));
+    if (nodes.length === 0) continue;
+    const free = nodes.reduce((most, node) => Math.max(most, freeAmount(filters.nodeInfo(node), name)), 0);
+    exclusions.push({ ...explainShortage(view, pod, { name, wanted, free }), nodes });
+  }
+  return exclusions;
 }
 
-/** Returns the rule in the scheduler's message that `excludeNodes` does not apply. */
-export function ruleOfMessage(
+/**
+ * Returns the rules in the scheduler's message that `excludeNodes` does not apply, each with those of `nodes` that it
+ * rejects. A snapshot can lack pods and volumes, so a filter counts only if the message confirms it.
+ */
+export function rulesOfMessage(
   view: ClusterView,
   pod: Pod,
   schedulerMessage: string,
   nodes: readonly Node[],
-): Exclusion | undefined {
+): Exclusion[] {
   const [summary = ''] = schedulerMessage.split(' preemption: ');
-  const found = reportedRules.find(({ pattern }) => pattern.test(summary));
-  if (found === undefined) return undefined;
-  const { reason, repair } = found;
-  const message = [found.message, ...describeRule(view, pod, reason)].map(sentence).join(' ');
-  return { reason, message, repair: repair(view, pod), nodes, isFreedByPods: true };
+  const reported = reportedRules.filter(({ pattern }) => pattern.test(summary));
+  const rejectionsOf = filtersOf(view).examine(pod);
+  const nodesByRule = Map.groupBy(nodes, (node) =>
+    rejectionsOf(node)
+      .map(({ rejection }) => ruleOf(rejection))
+      .find((rule) => rule !== undefined && reported.includes(rule)),
+  );
+  const unexplained = nodesByRule.get(undefined) ?? [];
+  const fallback = reported.find((rule) => !nodesByRule.has(rule));
+  if (fallback !== undefined && (unexplained.length > 0 || nodes.length === 0)) nodesByRule.set(fallback, unexplained);
+  return reported.flatMap((rule) => {
+    const rejected = nodesByRule.get(rule);
+    if (rejected === undefined) return [];
+    const { reason, repair } = rule;
+    const message = [rule.message, ...describeRule(view, pod, reason)].map(sentence).join(' ');
+    return { reason, message, repair: repair(view, pod), nodes: rejected, isFreedByPods: true };
+  });
+}
+
+/** Returns the nodes that could run a pod if the pod `leaving` were gone. Volumes are not examined. */
+export function nodesThatFit(view: ClusterView, pod: Pod, leaving = pod): Node[] {
+  const filters = filtersOf(view);
+  return filters.without(leaving, () => {
+    const rejectionsOf = filters.examine(pod);
+    return view.list('Node').filter((node) => rejectionsOf(node).length === 0);
+  });
+}
+
+export function describeRejection(rejection: PodRejection): string {
+  const reasons = rejection.reasons.join(', ');
+  const rule = ruleOf(rejection);
+  if (rule === undefined) return `the scheduler would report "${reasons}"`;
+  return rule.reason === 'VolumeNode' ? `${rule.message} (${reasons})` : rule.message;
+}
+
+function ruleOf({ reasons }: PodRejection): ReportedRule | undefined {
+  return reportedRules.find(({ pattern }) => pattern.test(reasons.join()));
+}
+
+function filtersOf(view: ClusterView): NodeFilters {
+  const pods = view.snapshot.allPods ?? view.list('Pod');
+  return view.once(
+    'filters',
+    () => new NodeFilters({ nodes: view.list('Node'), namespaces: view.list('Namespace'), pods }),
+  );
 }
 
 function otherClaim(change: string): ReportedRule['repair'] {
   return (view, pod) => otherClaimCommands(view.topOf(pod), change);
 }
 
-function byLabels(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[] {
-  const nodes = all.filter((node) => !matchesNodeAffinity(pod, node));
+function explainLabels(view: ClusterView, pod: Pod, nodes: readonly Node[]): Exclusion[] {
   const [first] = nodes;
   if (first === undefined) return [];
   const top = view.topOf(pod);
@@ -149,7 +212,9 @@ function byLabels(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[
     return [{ reason: 'NodeAffinity', message, repair: nodeAffinityCommands(view, pod), nodes }];
   }
   const wanted = formatLabels(Object.fromEntries(lacking));
-  const present = all.flatMap(({ metadata }) => Object.entries(metadata.labels ?? {}).map((pair) => pair.join('=')));
+  const present = view
+    .list('Node')
+    .flatMap(({ metadata }) => Object.entries(metadata.labels ?? {}).map((pair) => pair.join('=')));
   const { runtimeClassName } = pod.spec;
   const isInjected = runtimeClassName && lacking.some(([key]) => podSpecOf(top).nodeSelector?.[key] === undefined);
   const origin = isInjected ? `, which the RuntimeClass ${runtimeClassName} adds` : '';
@@ -180,8 +245,8 @@ function selectorCommands(top: KubeObject, pod: Pod, nodes: readonly Node[], pre
   return `${advice}\n${commandOn('label', node, ...added.map((pair) => pair.join('=')))}`;
 }
 
-function byTaints(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[] {
-  const tainted = all.flatMap((node) => {
+function explainTaints(view: ClusterView, pod: Pod, nodes: readonly Node[]): Exclusion[] {
+  const tainted = nodes.flatMap((node) => {
     const cordon = node.spec?.unschedulable ? [{ key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' }] : [];
     const taints = [...(node.spec?.taints ?? []), ...cordon];
     const taint = findUntoleratedTaint(taints, pod.spec.tolerations, ['NoSchedule', 'NoExecute']);
@@ -218,37 +283,20 @@ function explainTaint(top: KubeObject, node: Node, { key, value, effect }: Taint
   return { reason: 'Taint', message, repair: `${note('If the pods may run on nodes with this taint:')}\n${tolerate}` };
 }
 
-function byResources(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[] {
-  const usage = view.once('requests by node', () => usageOf(view));
+function explainShortage(view: ClusterView, pod: Pod, { name, wanted, free }: Shortage): Omit<Exclusion, 'nodes'> {
   const top = view.topOf(pod);
-  let left = all;
-  return [...requestsOf(pod)].map(([name, wanted]) => {
-    const freeOf = ({ metadata, status }: Node): number => {
-      const allocatable = (name === 'cpu' ? quantityMilliValue : quantityValue)(status?.allocatable?.[name] ?? '0');
-      return allocatable - (usage.get(metadata.name)?.get(name) ?? 0);
-    };
-    const nodes = left.filter((node) => freeOf(node) < wanted);
-    left = left.filter((node) => freeOf(node) >= wanted);
-    const free = formatAmount(
-      name,
-      nodes.reduce((most, node) => Math.max(most, freeOf(node)), 0),
-    );
-    const largest = largestRequester(pod, name);
-    const origin = largest && !name.includes('/') ? describeDefault(view, top, 'requests', name, largest) : '';
-    const message =
-      name === 'pods'
-        ? 'the node runs as many pods as it may'
-        : `it requests ${formatAmount(name, wanted)} ${name}${describeRequest(pod, name, largest)}, and at most ${free} is free${origin && `.${origin}`}`;
-    const repair =
-      largest !== undefined && !name.includes('/')
-        ? setPodsCommands(top, 'resources', ['-c', largest, `--requests=${name}=AMOUNT`])
-        : (fewerReplicasCommands(view, top) ??
-          editPodsCommands(
-            top,
-            name === 'pods' ? 'ask for fewer pods, unless you add a node' : `request less ${name}`,
-          ));
-    return { reason: 'InsufficientResources', message, repair, nodes, isFreedByPods: true };
-  });
+  const largest = largestRequester(pod, name);
+  const origin = largest && !name.includes('/') ? describeDefault(view, top, 'requests', name, largest) : '';
+  const message =
+    name === 'pods'
+      ? 'the node runs as many pods as it may'
+      : `it requests ${formatAmount(name, wanted)} ${name}${describeRequest(pod, name, largest)}, and at most ${formatAmount(name, free)} is free${origin && `.${origin}`}`;
+  const repair =
+    largest !== undefined && !name.includes('/')
+      ? setPodsCommands(top, 'resources', ['-c', largest, `--requests=${name}=AMOUNT`])
+      : (fewerReplicasCommands(view, top) ??
+        editPodsCommands(top, name === 'pods' ? 'ask for fewer pods, unless you add a node' : `request less ${name}`));
+  return { reason: 'InsufficientResources', message, repair, isFreedByPods: true };
 }
 
 /** Names a part of a request that is easy to overlook. */
@@ -267,22 +315,13 @@ function largestRequester({ spec }: Pod, resource: string): string | undefined {
     .toSorted((a, b) => compareQuantities(requestOf(b), requestOf(a)))[0]?.name;
 }
 
-function usageOf(view: ClusterView): Map<string, Amounts> {
-  const usage = new Map<string, Amounts>();
-  for (const pod of view.snapshot.allPods ?? view.list('Pod')) {
-    if (!pod.spec.nodeName || isPodTerminal(pod)) continue;
-    const sums = usage.get(pod.spec.nodeName) ?? new Map<string, number>();
-    usage.set(pod.spec.nodeName, sums);
-    for (const [name, amount] of requestsOf(pod)) sums.set(name, (sums.get(name) ?? 0) + amount);
-  }
-  return usage;
+function freeAmount({ allocatable, requested }: NodeInfo, resource: string): number {
+  return (amountsOf(allocatable)[resource] ?? 0) - (amountsOf(requested)[resource] ?? 0);
 }
 
-/** Returns the requests of a pod that are not zero, with CPU in millicores. */
-function requestsOf(pod: Pod): Amounts {
-  const { cpuMilli: cpu, memoryBytes: memory, ephemeralStorageBytes, other } = podRequests(pod);
-  const all = { pods: 1, cpu, memory, 'ephemeral-storage': ephemeralStorageBytes, ...other };
-  return new Map(Object.entries(all).filter(([, amount]) => amount > 0));
+/** Returns amounts by the names of their resources, with CPU in millicores. */
+function amountsOf({ cpuMilli, memoryBytes, ephemeralStorageBytes, other }: NodeResources): Record<string, number> {
+  return { cpu: cpuMilli, memory: memoryBytes, 'ephemeral-storage': ephemeralStorageBytes, ...other };
 }
 
 function formatAmount(name: string, amount: number): string {

@@ -13,9 +13,8 @@ import { wantedPods } from '../repairs/quotas.ts';
 import { mergeArguments, recreateCommands } from '../repairs/recreate.ts';
 import { listNames, sentence, titleOf } from '../wording.ts';
 import { describeRule } from './affinity.ts';
-import { excludeNodes, ruleOfMessage } from './node-rules.ts';
+import { excludeNodes, nodesThatFit, rulesOfMessage } from './node-rules.ts';
 import { containersOf } from './pod-state.ts';
-import { fitsOnNode } from './volume-placement.ts';
 
 /** Each examination of a node looks at all pods. */
 const maxCandidates = 10;
@@ -32,12 +31,12 @@ export function explainBlockedUpdate(view: ClusterView, pod: Pod, schedulerMessa
   const oldPods = keptOldPods(view, pod).slice(0, maxCandidates);
   if (oldPods.length === 0) return undefined;
   const exclusions = excludeNodes(view, pod);
-  const reported = ruleOfMessage(view, pod, schedulerMessage, []);
+  const [reported] = rulesOfMessage(view, pod, schedulerMessage, []);
   // A node has become free, and the scheduler will try again.
   if (!reported && exclusions.flatMap(({ nodes }) => nodes).length < view.list('Node').length) return undefined;
   for (const old of oldPods) {
     const node = view.get('Node', old.spec.nodeName ?? '');
-    if (node === undefined || !fitsOnNode(view, pod, node, old)) continue;
+    if (node === undefined || !nodesThatFit(view, pod, old).includes(node)) continue;
     const reason = (exclusions.find(({ nodes }) => nodes.includes(node)) ?? reported)?.reason;
     const obstacle = reason && describeObstacle(reason, pod, old);
     if (!obstacle) continue;

@@ -8,7 +8,7 @@ import { typoCommands } from '../repairs/references.ts';
 import { newClaimCommands } from '../repairs/volumes.ts';
 import { listNames, namesOf, sentence, suggestion, titleOf } from '../wording.ts';
 import { waitsForLocalVolume } from './local-volumes.ts';
-import { excludeNodes, ruleOfMessage } from './node-rules.ts';
+import { excludeNodes, rulesOfMessage } from './node-rules.ts';
 import { isNodeLost } from './nodes.ts';
 import { isMakingRoom } from './pod-state.ts';
 import { explainBlockedUpdate } from './rollouts.ts';
@@ -113,7 +113,8 @@ function* explainNoNode(view: ClusterView, pod: Pod, message: string): Iterable<
   const exclusions = excludeNodes(view, pod);
   const excluded = new Set(exclusions.flatMap((one) => one.nodes));
   const others = nodes.filter((node) => !excluded.has(node));
-  const otherRule = ruleOfMessage(view, pod, message, others);
+  const otherRules = rulesOfMessage(view, pod, message, others);
+  const [otherRule] = otherRules;
   // Either a node has become free and the scheduler will try again, or the nodes are new.
   if (others.length > 0 && otherRule === undefined) return;
   // The rule that excludes the last nodes is the one to change.
@@ -123,7 +124,7 @@ function* explainNoNode(view: ClusterView, pod: Pod, message: string): Iterable<
     for (const node of last.nodes) if (isNodeLost(view, node)) yield symptomOf(pod, node);
     return;
   }
-  const all = others.length > 0 && otherRule ? [...exclusions, otherRule] : exclusions;
+  const all = others.length > 0 ? [...exclusions, ...otherRules] : exclusions;
   const why = last?.message ?? (view.hasList('Node') ? 'the cluster has no nodes' : summary);
   yield faultOf(pod, {
     reason: last?.reason ?? 'Unschedulable',

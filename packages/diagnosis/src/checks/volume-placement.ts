@@ -5,11 +5,7 @@ import { faultOf, type Fault } from '../finding.ts';
 import { note } from '../repairs/commands.ts';
 import { localClaimsOf, volumeCommand } from '../repairs/local-volumes.ts';
 import { listNames, sentence, titleOf } from '../wording.ts';
-import { excludeNodes, ruleOfMessage, type Exclusion } from './node-rules.ts';
-import { whyPodsDoNotFit } from './pod-placement.ts';
-
-/** Each examination of a node looks at all pods. */
-const maxCandidates = 10;
+import { excludeNodes, nodesThatFit, rulesOfMessage, type Exclusion } from './node-rules.ts';
 
 /** Explains a pod that cannot run on the node of its local-path volumes. Undefined if that is not the problem. */
 export function explainVolumeNode(view: ClusterView, pod: Pod, schedulerMessage: string): Fault | undefined {
@@ -44,25 +40,15 @@ export function explainVolumeNode(view: ClusterView, pod: Pod, schedulerMessage:
 
 /** Returns a node that could run a pod after a move of its volumes. Nodes that have some of the volumes come first. */
 export function findTargetNode(view: ClusterView, pod: Pod, except: readonly string[]): string | undefined {
-  const excluded = new Set(excludeNodes(view, pod).flatMap(({ nodes }) => nodes));
   const homes = new Set(localClaimsOf(view, pod).map(({ nodeName }) => nodeName));
-  const candidates = view
-    .list('Node')
-    .filter((node) => isNodeReady(node) && !excluded.has(node) && !except.includes(node.metadata.name))
+  const candidates = nodesThatFit(view, pod)
+    .filter((node) => isNodeReady(node) && !except.includes(node.metadata.name))
     .toSorted((a, b) => Number(homes.has(b.metadata.name)) - Number(homes.has(a.metadata.name)));
-  return candidates.slice(0, maxCandidates).find((node) => fitsOnNode(view, pod, node))?.metadata.name;
+  return candidates[0]?.metadata.name;
 }
 
 function ruleAgainst(view: ClusterView, pod: Pod, node: Node, schedulerMessage: string): Exclusion | undefined {
   const rule = excludeNodes(view, pod).find(({ nodes }) => nodes.includes(node));
-  return rule ?? (fitsOnNode(view, pod, node) ? undefined : ruleOfMessage(view, pod, schedulerMessage, [node]));
-}
-
-/** Whether a node could run a pod, if the pod `leaving` were gone. */
-export function fitsOnNode(view: ClusterView, pod: Pod, node: Node, leaving = pod): boolean {
-  const pods = (view.snapshot.allPods ?? view.list('Pod')).filter(
-    ({ metadata }) => metadata.uid !== pod.metadata.uid && metadata.uid !== leaving.metadata.uid,
-  );
-  const cluster = { nodes: view.list('Node'), namespaces: view.list('Namespace'), pods };
-  return whyPodsDoNotFit(cluster, [pod], node) === undefined;
+  if (rule !== undefined || nodesThatFit(view, pod).includes(node)) return rule;
+  return rulesOfMessage(view, pod, schedulerMessage, [node])[0];
 }

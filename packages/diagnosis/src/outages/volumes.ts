@@ -1,7 +1,7 @@
 import type { PodSpec } from '@wherry/api';
 import { nodeReachesVolume } from '@wherry/api/pod-logic';
 import { shellWord } from '@wherry/basics/shell-word';
-import { excludeNodes } from '../checks/node-rules.ts';
+import { excludeNodes, nodesThatFit } from '../checks/node-rules.ts';
 import { note, onlyIf } from '../repairs/commands.ts';
 import { localClaimOf, volumeCommand, volumesByName, type LocalClaim } from '../repairs/local-volumes.ts';
 import { allContainers } from '../repairs/pod-templates.ts';
@@ -58,13 +58,16 @@ export function explainLocalVolumes(incident: WorkloadIncident): OutageExplanati
   return { reason, cause, prevention: advice.map(note).join('\n') };
 }
 
-/** The command itself checks the rules that depend on other pods, before it moves anything. */
-function moveCommands({ remaining, pod, place }: WorkloadIncident, claims: readonly LocalClaim[]): string {
-  const excluded = new Set(excludeNodes(remaining, pod).flatMap(({ nodes }) => nodes));
-  const target = remaining.list('Node').find((node) => !excluded.has(node))?.metadata.name;
+/** The target must accept the pod before the drain, and still have room for it after the other pods have moved. */
+function moveCommands(incident: WorkloadIncident, claims: readonly LocalClaim[]): string {
+  const { before, remaining, displaced, pod, place } = incident;
+  const excluded = namesOf(excludeNodes(remaining, pod).flatMap(({ nodes }) => nodes));
+  const target = namesOf(nodesThatFit(before, displaced[0] ?? pod)).find(
+    (name) => remaining.get('Node', name) !== undefined && !excluded.includes(name),
+  );
   const advice = target
     ? 'Move the data before the drain. The pod stops for a moment:'
-    : 'No other node has the labels, taints and room for the pod. Provide one, and move the data there:';
+    : 'No other node can run the pod. Provide one, and move the data there:';
   return [
     note(advice),
     volumeCommand('move', claims, '--to', target ?? 'NODE'),

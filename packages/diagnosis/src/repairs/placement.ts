@@ -1,11 +1,13 @@
 // Repairs of affinities and spread constraints. Each falls back to the editor if it finds no value to set.
 import type { Pod, PodAffinityTerm, PodSpec, StatefulSet } from '@wherry/api';
+import { matchesAffinityTerm, podAffinityTerms } from '@wherry/api/affinity-terms';
 import { isPodActive, matchesNodeAffinity } from '@wherry/api/pod-logic';
 import { matchesLabelSelector, type KubeObject } from '@wherry/apimachinery';
+import { HostPorts, hostPortsOf } from '@wherry/scheduling';
 import type { ClusterView } from '../cluster-view.ts';
 import { similarName } from '../wording.ts';
 import { commandOn, note } from './commands.ts';
-import { allContainers, editPodsCommands, patchPodsCommands } from './pod-templates.ts';
+import { editPodsCommands, patchPodsCommands } from './pod-templates.ts';
 import { correctedLabels } from './selectors.ts';
 
 /** Corrects the typing errors in a node affinity, or else makes it a preference. */
@@ -65,7 +67,7 @@ export function otherNamespaceOf(view: ClusterView, pod: Pod, term: PodAffinityT
 export function antiAffinityCommands(view: ClusterView, pod: Pod): string {
   const top = view.topOf(pod);
   // The rule of a running pod keeps new pods away too, until that pod is replaced.
-  const repelling = view.list('Pod', pod.metadata.namespace).filter((other) => repels(other, pod));
+  const repelling = repellingPods(view, pod);
   const hasRule = pod.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length;
   const owner = hasRule ? top : view.topOf(repelling[0] ?? pod);
   if (repelling.some((other) => view.topOf(other) === top)) {
@@ -87,14 +89,15 @@ export function preferAntiAffinity({ affinity }: PodSpec): void {
   delete rule.requiredDuringSchedulingIgnoredDuringExecution;
 }
 
-/** Whether the anti-affinity of a pod on a node selects another pod. */
-export function repels(placed: Pod, pod: Pod): boolean {
-  const terms = placed.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  return (
-    !!placed.spec.nodeName &&
-    isPodActive(placed) &&
-    terms.some(({ labelSelector }) => matchesLabelSelector(labelSelector, pod.metadata.labels))
-  );
+/** Returns the pods on nodes whose anti-affinity selects a pod of their own namespace. */
+export function repellingPods(view: ClusterView, pod: Pod): Pod[] {
+  const namespaces = new Map(view.list('Namespace').map(({ metadata }) => [metadata.name, metadata.labels]));
+  return view
+    .list('Pod', pod.metadata.namespace)
+    .filter((other) => other.spec.nodeName && isPodActive(other))
+    .filter((other) =>
+      podAffinityTerms(other)?.antiAffinity.some((term) => matchesAffinityTerm(term, pod, namespaces)),
+    );
 }
 
 export function spreadCommands(view: ClusterView, pod: Pod): string {
@@ -119,12 +122,11 @@ export function hostPortCommands(view: ClusterView, pod: Pod): string {
 /** Returns the host ports of a pod that another pod holds on its node. */
 export function sharedHostPorts(pod: Pod, other: Pod): number[] {
   if (!other.spec.nodeName || !isPodActive(other)) return [];
-  const portsOf = ({ spec }: Pod) => allContainers(spec).flatMap(({ ports = [] }) => ports);
-  return portsOf(pod)
-    .filter(({ hostPort, protocol }) =>
-      portsOf(other).some((one) => one.hostPort === hostPort && one.protocol === protocol),
-    )
-    .flatMap(({ hostPort }) => hostPort || []);
+  const held = new HostPorts();
+  for (const port of hostPortsOf(other)) held.add(port);
+  return hostPortsOf(pod)
+    .filter((port) => held.conflicts(port))
+    .map(({ port }) => port);
 }
 
 /** Scales a workload to the number of its pods that have a node. Returns undefined if that would not help. */

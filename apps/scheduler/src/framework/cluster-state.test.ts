@@ -1,13 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { ClusterState, createPodInfo, NodeInfo } from '@wherry/scheduling';
 import { defaultProfile } from '../testing/default-profile.ts';
-import { ClusterState } from './cluster-state.ts';
-import { fitErrorMessage } from '../framework/diagnosis.ts';
+import { fitErrorMessage } from './diagnosis.ts';
 import { nodeFixture, podFixture, type PodFixtureOptions } from '../testing/pod-fixture.ts';
-import { createPodInfo } from './pod-info.ts';
-import { feasibleNodesToFind, schedulePod } from '../framework/schedule-pod.ts';
+import { feasibleNodesToFind, schedulePod } from './schedule-pod.ts';
 import { cases } from '@wherry/harness/cases';
-import { NodeInfo } from './node-info.ts';
 
 const shortPod = (i: number, milli: number, port: number | undefined): PodFixtureOptions => ({
   name: `p${i}`,

@@ -1,4 +1,4 @@
-import { featuresForScheduling, missingNodeFeatures } from '@wherry/api';
+import { featuresForScheduling, missingNodeFeatures } from '@wherry/api/pod-logic';
 import type { Plugin, PodRejection } from '../framework/plugin.ts';
 
 const rejection: PodRejection = { unresolvable: true, reasons: ["node(s) didn't match Pod's required features"] };

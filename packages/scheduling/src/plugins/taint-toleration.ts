@@ -1,4 +1,5 @@
-import { findUntoleratedTaint, toleratesTaint, type Toleration } from '@wherry/api';
+import type { Toleration } from '@wherry/api';
+import { findUntoleratedTaint, toleratesTaint } from '@wherry/api/pod-logic';
 import { createStateKey } from '../framework/cycle-state.ts';
 import type { Plugin, PodRejection } from '../framework/plugin.ts';
 import { normalizeScores } from '../framework/normalize.ts';

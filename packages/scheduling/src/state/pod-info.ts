@@ -1,11 +1,5 @@
-import {
-  claimKeysOfPod,
-  podRequests,
-  withResourcesDuringResize,
-  type Container,
-  type Pod,
-  type PodResources,
-} from '@wherry/api';
+import type { Container, Pod, PodResources } from '@wherry/api';
+import { claimKeysOfPod, podRequests, withResourcesDuringResize } from '@wherry/api/pod-logic';
 import { podAffinityTerms, type PodAffinityTerms } from '@wherry/api/affinity-terms';
 
 /** A host port that a pod requests. */
@@ -49,7 +43,7 @@ export function createPodInfo(pod: Pod): PodInfo {
     priority: pod.spec.priority ?? 0,
     requests,
     nonZero: nonZeroRequests(held, requests),
-    hostPorts: hostPorts(pod),
+    hostPorts: hostPortsOf(pod),
     claimKeys: claimKeysOfPod(pod),
     affinity: podAffinityTerms(pod),
   };
@@ -72,7 +66,7 @@ function withAssumedRequests(container: Container): Container {
   return { ...container, resources: { ...container.resources, requests } };
 }
 
-function hostPorts(pod: Pod): HostPort[] {
+export function hostPortsOf(pod: Pod): HostPort[] {
   const ports: HostPort[] = [];
   const sidecars = (pod.spec.initContainers ?? []).filter((container) => container.restartPolicy === 'Always');
   for (const container of [...pod.spec.containers, ...sidecars]) {

@@ -1,10 +1,5 @@
-import {
-  findUntoleratedTaint,
-  matchesNodeAffinity,
-  type Node,
-  type Pod,
-  type TopologySpreadConstraint,
-} from '@wherry/api';
+import type { Node, Pod, TopologySpreadConstraint } from '@wherry/api';
+import { findUntoleratedTaint, matchesNodeAffinity } from '@wherry/api/pod-logic';
 import type { LabelRequirement } from '@wherry/apimachinery';
 import { podSelector } from '@wherry/api/affinity-terms';
 

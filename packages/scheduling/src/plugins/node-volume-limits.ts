@@ -1,11 +1,5 @@
-import {
-  storageClassOf,
-  uniqueVolumeName,
-  type CSIDriver,
-  type CSINode,
-  type CsiVolumeId,
-  type VolumeAttachment,
-} from '@wherry/api';
+import type { CSIDriver, CSINode, CsiVolumeId, VolumeAttachment } from '@wherry/api';
+import { storageClassOf, uniqueVolumeName } from '@wherry/api/pod-logic';
 import { createStateKey } from '../framework/cycle-state.ts';
 import type { Plugin, PodRejection } from '../framework/plugin.ts';
 import type { NodeInfo } from '../state/node-info.ts';

@@ -1,15 +1,12 @@
 import { compareQuantities } from '@wherry/apimachinery';
+import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '@wherry/api';
 import {
-  volumeClaimNameOf,
   ephemeralClaimOwnerError,
   isClaimFullyBound,
   isHeldByMove,
   storageClassOf,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  type Pod,
-  type StorageClass,
-} from '@wherry/api';
+  volumeClaimNameOf,
+} from '@wherry/api/pod-logic';
 import type { ClusterEvent } from '../framework/cluster-event.ts';
 import type { PodInfo } from '../state/pod-info.ts';
 

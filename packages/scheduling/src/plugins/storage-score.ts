@@ -1,4 +1,5 @@
-import { storageClassOf, type PersistentVolumeClaim } from '@wherry/api';
+import type { PersistentVolumeClaim } from '@wherry/api';
+import { storageClassOf } from '@wherry/api/pod-logic';
 import { quantityValue } from '@wherry/apimachinery';
 import { sizeOf } from './pod-claims.ts';
 import { scoreByShape, type ShapePoint } from './scoring-strategy.ts';

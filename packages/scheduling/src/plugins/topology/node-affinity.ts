@@ -1,4 +1,5 @@
-import { matchesNodeAffinity, matchesNodeSelectorTerm, type Node, type NodeAffinity, type Pod } from '@wherry/api';
+import type { Node, NodeAffinity, Pod } from '@wherry/api';
+import { matchesNodeAffinity, matchesNodeSelectorTerm } from '@wherry/api/pod-logic';
 import type { Plugin, PodRejection } from '../../framework/plugin.ts';
 import type { PodInfo } from '../../state/pod-info.ts';
 import { normalizeScores } from '../../framework/normalize.ts';

@@ -1,4 +1,4 @@
-import { toleratesTaint } from '@wherry/api';
+import { toleratesTaint } from '@wherry/api/pod-logic';
 import type { Plugin, PodRejection } from '../framework/plugin.ts';
 
 const taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };

@@ -1,4 +1,5 @@
 import { compareQuantities } from '@wherry/apimachinery';
+import type { CSIStorageCapacity, Node, PersistentVolume, PersistentVolumeClaim, StorageClass } from '@wherry/api';
 import {
   allowsTopologyOf,
   bindVolumeToClaim,
@@ -6,13 +7,8 @@ import {
   nodeReachesVolume,
   storageClassOf,
   volumeAnnotations,
-  type CSIStorageCapacity,
-  type Node,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  type StorageClass,
-} from '@wherry/api';
-import { keyOf } from '@wherry/client';
+} from '@wherry/api/pod-logic';
+import { keyOf } from '@wherry/apimachinery/metadata-fields';
 import { createStateKey } from '../framework/cycle-state.ts';
 import type { Plugin, PodRejection } from '../framework/plugin.ts';
 import type { PodInfo } from '../state/pod-info.ts';

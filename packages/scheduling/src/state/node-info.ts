@@ -38,8 +38,8 @@ export class NodeInfo {
   setNode(node: Node | undefined): void {
     this.version++;
     this.node = node;
-    this.isCordoned = node?.spec.unschedulable === true;
-    this.taints = node?.spec.taints;
+    this.isCordoned = node?.spec?.unschedulable === true;
+    this.taints = node?.spec?.taints;
     this.allocatable = noResources();
     this.allowedPods = 0;
     for (const [name, text] of Object.entries(node?.status?.allocatable ?? {})) {

@@ -232,7 +232,7 @@ function servedBy(object: KubeObject): string {
 
 /** Logs a failed reconcile. A failed step is an expected error. Other errors may be bugs, so their stack is logged. */
 function logFailure(log: Logger, controller: string, key: string, error: unknown): void {
-  if (error instanceof StepError) log.warn({ controller, key, ...error.failure }, 'step failed');
+  if (error instanceof StepError) log[error.logLevel]({ controller, key, ...error.failure }, 'step failed');
   else log.warn({ controller, key, err: error }, 'reconcile failed');
 }
 

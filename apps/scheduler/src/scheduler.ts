@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { isNotFound } from '@wherry/apimachinery';
+import { isNotFound, logLevelOf } from '@wherry/apimachinery';
 import type { Pod } from '@wherry/api';
 import { tracing } from '@wherry/basics';
 import { eventMoment, systemClock, type Clock, type EventMoment, type EventRecorder, type Timer } from '@wherry/client';
@@ -358,7 +358,8 @@ export class Scheduler {
       if (this.queue.get(info.key) === pod) this.queue.delete(info.key);
       return;
     }
-    log.warn({ err: error, pod: info.key }, 'pod not scheduled');
+    const cause = error instanceof BindError ? error.cause : error;
+    log[logLevelOf(cause)]({ err: error, pod: info.key }, 'pod not scheduled');
     this.queue.fail(pod, 'error', nowMs);
     const message = error instanceof Error ? error.message : String(error);
     const report = (): Promise<void> => this.#report(attempt, { reason: 'SchedulerError', message });
@@ -389,7 +390,7 @@ export class Scheduler {
   #statusWritten({ metadata }: Pod, writing: Promise<void>): Promise<void> {
     return writing.catch((error: unknown) => {
       if (this.#signal.aborted || isNotFound(error)) return;
-      this.#options.log.warn({ err: error, pod: metadata.name }, 'pod status not written');
+      this.#options.log[logLevelOf(error)]({ err: error, pod: metadata.name }, 'pod status not written');
     });
   }
 

@@ -43,6 +43,7 @@ export { getOwn, isMap, setOwn, type JsonMap } from './json.ts';
 export * from './quantity.ts';
 export * from './schema.ts';
 export * from './status.ts';
+export { isNamespaceTerminating, logLevelOf, missingResourceOf } from './expected-errors.ts';
 export { createStrategicPatch, createThreeWayPatch } from './patch/three-way-patch.ts';
 export { strategicMergePatch } from './patch/strategic-merge-patch.ts';
 export { runAtOnce, type Steps } from './steps.ts';

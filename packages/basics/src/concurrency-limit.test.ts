@@ -32,3 +32,21 @@ test('a task that hangs makes room for exactly one more, even if it ends later',
   await vi.advanceTimersByTimeAsync(0);
   expect(started).toHaveLength(2);
 });
+
+test('a task that is aborted leaves the queue at once, and the next one gets its place', async () => {
+  const limit = new ConcurrencyLimit(1);
+  const first = Promise.withResolvers<void>();
+  void limit.run(() => first.promise);
+  const stop = new AbortController();
+  const task = vi.fn();
+  const rejected = vi.fn();
+  limit.run(task, stop.signal).catch(rejected);
+  const next = limit.run(async () => 'next');
+  stop.abort();
+  await vi.runAllTimersAsync();
+  expect(rejected).toHaveBeenCalledWith(stop.signal.reason);
+  first.resolve();
+  expect(await next).toBe('next');
+  await expect(limit.run(task, stop.signal)).rejects.toBe(stop.signal.reason);
+  expect(task).not.toHaveBeenCalled();
+});

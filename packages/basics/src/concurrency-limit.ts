@@ -2,7 +2,7 @@
 export class ConcurrencyLimit {
   readonly #max: number;
   readonly #patienceMs: number | undefined;
-  readonly #waiting: (() => void)[] = [];
+  readonly #waiting = new Set<() => void>();
   #running = 0;
 
   /** @param patienceMs time after which a task no longer counts, so that tasks that hang do not block the others */
@@ -11,9 +11,11 @@ export class ConcurrencyLimit {
     this.#patienceMs = patienceMs;
   }
 
-  async run<T>(task: () => Promise<T>): Promise<T> {
+  /** @param signal drops the task unless it has begun. The call then rejects with the reason of the signal. */
+  async run<T>(task: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+    signal?.throwIfAborted();
     if (this.#running < this.#max) this.#running++;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    else await this.#waitForTurn(signal);
     const ended = Promise.withResolvers<void>();
     void ended.promise.then(() => this.#startNext());
     const timer = this.#patienceMs === undefined ? undefined : setTimeout(ended.resolve, this.#patienceMs);
@@ -25,8 +27,21 @@ export class ConcurrencyLimit {
     }
   }
 
+  #waitForTurn(signal: AbortSignal | undefined): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const leave = (): void => {
+        this.#waiting.delete(leave);
+        signal?.removeEventListener('abort', leave);
+        if (signal?.aborted) reject(signal.reason);
+        else resolve();
+      };
+      this.#waiting.add(leave);
+      signal?.addEventListener('abort', leave);
+    });
+  }
+
   #startNext(): void {
-    const next = this.#waiting.shift();
+    const [next] = this.#waiting;
     if (next === undefined) this.#running--;
     else next();
   }

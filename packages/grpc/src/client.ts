@@ -47,16 +47,21 @@ export class GrpcClient<M extends Methods> implements Disposable {
     name: K,
     request: Input<M[K]['request']>,
     timeoutMs: number = this.#timeoutMs,
+    signal?: AbortSignal,
   ): Promise<Decoded<M[K]['response']>> {
     const beganMs = performance.now();
     const options = { deadline: Date.now() + timeoutMs };
     return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(...this.#describe(name), request, options, (failure, response) => {
+      signal?.throwIfAborted();
+      const cancel = (): void => call.cancel();
+      const call = this.#client.makeUnaryRequest(...this.#describe(name), request, options, (failure, response) => {
+        signal?.removeEventListener('abort', cancel);
         const error = failure ? GrpcError.from(failure) : undefined;
         this.#observe?.(name, (performance.now() - beganMs) / 1000, error);
         if (error === undefined) resolve(response);
         else reject(error);
       });
+      signal?.addEventListener('abort', cancel);
     });
   }
 

@@ -340,6 +340,25 @@ describe.each(runtimeNames)('%s', (name) => {
     await expect(images.load(Readable.from([Buffer.alloc(2_000, 'no archive')]), stop.signal)).rejects.toThrow();
   });
 
+  test('nothing is created or started after an abort', async () => {
+    const { uid, id, sandboxConfig, config } = await createPod('sleep 1000');
+    const signal = AbortSignal.abort();
+    await expect(runtime.createSandbox({ ...sandboxConfig, attempt: 1 }, signal)).rejects.toBe(signal.reason);
+    await expect(runtime.createContainer({ ...config, attempt: 1 }, signal)).rejects.toBe(signal.reason);
+    await expect(runtime.startContainer(id, signal)).rejects.toBe(signal.reason);
+    expect((await runtime.list(uid)).map(({ state }) => state).toSorted()).toEqual(['created', 'running']);
+  });
+
+  test('an abort ends a pull from a silent registry', async () => {
+    const registry = createServer().listen(0, '127.0.0.1');
+    onTestFinished(() => void registry.close());
+    await once(registry, 'listening');
+    const pod = new AbortController();
+    registry.on('connection', () => pod.abort());
+    const image = `127.0.0.1:${(registry.address() as AddressInfo).port}/slow:1`;
+    await expect(images.pull(image, undefined, pod.signal)).rejects.toThrow(/aborted|Cancelled/);
+  });
+
   test('a private image is pulled only with its login, also by digest', async () => {
     const program = new URL('../../harness/node/registry.ts', import.meta.url).pathname;
     const registry = spawn(process.execPath, [program, join(dir, 'image.tar'), '5001', 'owner:hunter2'], {

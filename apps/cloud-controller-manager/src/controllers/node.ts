@@ -1,4 +1,4 @@
-import { isNotFound } from '@wherry/apimachinery';
+import { isNotFound, logLevelOf } from '@wherry/apimachinery';
 import { nodes as nodeResource, isNodeReady, isUninitialized, type Node } from '@wherry/api';
 import {
   type EventRecorder,
@@ -53,7 +53,7 @@ export class NodeController {
       (name) => this.#reconcile(name, signal),
       signal,
       (name, error) => {
-        log.warn({ err: error, node: name }, 'could not reconcile the node');
+        log[logLevelOf(error)]({ err: error, node: name }, 'could not reconcile the node');
       },
     );
   }

@@ -1,4 +1,4 @@
-import { isConflict, isNotFound } from '@wherry/apimachinery';
+import { isConflict, isNotFound, logLevelOf } from '@wherry/apimachinery';
 import {
   isOwnLoadBalancerClass,
   loadBalancer,
@@ -82,7 +82,7 @@ export class ServiceController {
       (key) => this.#reconcile(key, signal),
       signal,
       (key, error) => {
-        log.warn({ err: error, service: key }, 'could not reconcile the load balancer');
+        log[logLevelOf(error)]({ err: error, service: key }, 'could not reconcile the load balancer');
       },
     );
   }

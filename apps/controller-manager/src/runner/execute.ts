@@ -1,4 +1,12 @@
-import { isAlreadyExists, isConflict, StatusError, type KubeObject } from '@wherry/apimachinery';
+import {
+  isAlreadyExists,
+  isConflict,
+  isNamespaceTerminating,
+  logLevelOf,
+  missingResourceOf,
+  StatusError,
+  type KubeObject,
+} from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import { isUnknownOutcome, keyOf, type RestClient } from '@wherry/client';
 import type { LiveReader, ControllerOutputs, OutputVerb } from './controller.ts';
@@ -15,7 +23,7 @@ import type {
   UpdateStep,
   Verification,
 } from './plan.ts';
-import { isObjectGone, missingResourceOf } from './not-found.ts';
+import { isObjectGone } from './not-found.ts';
 import { resourceName } from './resource-name.ts';
 import type { UnconfirmedWrites } from './unconfirmed-writes.ts';
 
@@ -33,12 +41,17 @@ export interface ExecutorOptions {
 /** The error of a failed step. Its cause is the original error. */
 export class StepError extends Error {
   readonly failure: StepFailure;
+  readonly logLevel: 'debug' | 'warn';
   constructor(failure: StepFailure, cause: unknown) {
     super(failure.message, { cause });
     this.name = 'StepFailed';
     this.failure = failure;
+    this.logLevel = cause instanceof OutdatedPlanError ? 'debug' : logLevelOf(cause);
   }
 }
+
+/** Thrown if the apiserver contradicts the cache from which a plan was made. */
+class OutdatedPlanError extends Error {}
 
 /** Whether a step failed because the object had changed. The key is then reconciled again at once. */
 export function isConflictError(error: unknown): boolean {
@@ -260,14 +273,18 @@ export class PlanExecution {
     const found = await this.#options.live.get(resource, namespace, objectName);
     const what = `${resource.kind} ${objectKey(namespace, objectName)}`;
     if (state === 'absent') {
-      if (found !== undefined && found.metadata.uid === (uid ?? found.metadata.uid)) throw new Error(`${what} exists`);
+      if (found !== undefined && found.metadata.uid === (uid ?? found.metadata.uid))
+        throw new OutdatedPlanError(`${what} exists`);
       return;
     }
     if (found === undefined || found.metadata.uid !== uid) {
-      throw new Error(`original ${what} is gone: got uid ${found?.metadata.uid ?? ''}, wanted ${uid ?? ''}`);
+      throw new OutdatedPlanError(
+        `original ${what} is gone: got uid ${found?.metadata.uid ?? ''}, wanted ${uid ?? ''}`,
+      );
     }
     const { deletionTimestamp } = found.metadata;
-    if (deletionTimestamp !== undefined) throw new Error(`${what} has just been deleted at ${deletionTimestamp}`);
+    if (deletionTimestamp !== undefined)
+      throw new OutdatedPlanError(`${what} has just been deleted at ${deletionTimestamp}`);
   }
 
   async #attempt(
@@ -342,12 +359,6 @@ async function settleInBatches<S>(steps: readonly S[], size: number, run: (step:
 async function settle(promises: readonly Promise<void>[]): Promise<void> {
   const results = await Promise.allSettled(promises);
   for (const result of results) if (result.status === 'rejected') throw result.reason;
-}
-
-/** Whether a creation failed because the namespace is being deleted. Controllers ignore this error. */
-function isNamespaceTerminating(error: unknown): boolean {
-  if (!(error instanceof StatusError)) return false;
-  return error.status.details?.causes?.some((cause) => cause.reason === 'NamespaceTerminating') === true;
 }
 
 function typed(object: KubeObject): KubeObject {

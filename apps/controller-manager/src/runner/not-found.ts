@@ -1,4 +1,4 @@
-import { isNotFound, type StatusError } from '@wherry/apimachinery';
+import { isNotFound, missingResourceOf } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import { isBuiltIn } from './cached-form.ts';
 
@@ -8,9 +8,4 @@ import { isBuiltIn } from './cached-form.ts';
  */
 export function isObjectGone(error: unknown, resource: Resource): boolean {
   return isBuiltIn(resource) ? missingResourceOf(error) !== undefined : isNotFound(error);
-}
-
-/** Returns the resource of the object that a 404 reports as missing, such as `pods`. An unknown path has none. */
-export function missingResourceOf(error: unknown): string | undefined {
-  return isNotFound(error) ? (error as StatusError).status.details?.kind : undefined;
 }

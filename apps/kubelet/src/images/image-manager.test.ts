@@ -2,7 +2,7 @@ import { copyFile, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Secret } from '@wherry/api';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { RegistryLogin, ImageService } from '../runtime/image-service.ts';
 import { ImageManager } from './image-manager.ts';
 import { PullRecords } from './pull-records.ts';
@@ -243,4 +243,31 @@ describe.each([undefined, 'Always', 'IfNotPresent'])('with the pull policy %s', 
   test.each(['r.example.com/wherry/demo:1', 'team/wherry/a:1', 'wherry:5000/a'])('%s is pulled', async (name) => {
     expect(await find(name)).toMatchObject({ outcome: 'pull' });
   });
+});
+
+test('a pull is cancelled only when no pod has waited for it for some seconds', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const signals: (AbortSignal | undefined)[] = [];
+  engine.pull = (_name, _login, signal?: AbortSignal) => new Promise(() => signals.push(signal));
+  const addPod = () => {
+    const pod = new AbortController();
+    void images.pull(image, [], pod.signal);
+    return pod;
+  };
+  const cancelledAfter = async (ms: number) => {
+    await vi.advanceTimersByTimeAsync(ms);
+    return signals.map((signal) => signal?.aborted);
+  };
+  const first = addPod();
+  addPod().abort();
+  expect(await cancelledAfter(60_000)).toEqual([false]);
+  first.abort();
+  expect(await cancelledAfter(1_000)).toEqual([false]);
+  const successor = addPod();
+  expect(await cancelledAfter(60_000)).toEqual([false]);
+  successor.abort();
+  expect(await cancelledAfter(60_000)).toEqual([true]);
+  addPod();
+  expect(await cancelledAfter(0)).toEqual([true, false]);
 });

@@ -6,6 +6,7 @@ import { invalidNameMessage, isImageName, neverPullMessage, pullPolicyOf } from 
 import type { ImageService, ImageStatus } from '../runtime/image-service.ts';
 import type { PullRecords } from './pull-records.ts';
 import type { RegistryCredentials } from './registry-credentials.ts';
+import { SharedPull } from './shared-pull.ts';
 
 /** The result of findLocally(): the image can be used, must be pulled, or is not allowed. */
 export type LocalImageResult =
@@ -37,7 +38,7 @@ export class ImageManager {
   /** The settings of each image, by image id. */
   readonly #settings = new Map<string, { user: string; lacksNodejs: boolean }>();
   /** Pulls in progress. Pods with the same credentials share them. */
-  readonly #pulls = new Map<string, Promise<void>>();
+  readonly #pulls = new Map<string, SharedPull>();
 
   constructor(service: ImageService, now: () => number, record: RecordPull, access: PullRecords) {
     this.#service = service;
@@ -93,13 +94,20 @@ export class ImageManager {
   /**
    * Pulls an image. Tries all credentials in turn, and then none unless the pod has a Secret for it. If all attempts
    * fail, returns the error and the delay before the next pull.
+   * @param signal ends the wait with a failure. The pull goes on while others wait for it.
    */
-  async pull(image: string, credentials: readonly RegistryCredentials[]): Promise<PullFailure | undefined> {
+  async pull(
+    image: string,
+    credentials: readonly RegistryCredentials[],
+    signal?: AbortSignal,
+  ): Promise<PullFailure | undefined> {
     // Only pods with equal credentials share a pull. Otherwise, a pod without credentials could use a private image.
     const key = JSON.stringify([image, credentials]);
-    const pull = this.#pulls.get(key) ?? this.#startPull(key, image, credentials);
     try {
-      await pull;
+      signal?.throwIfAborted();
+      const running = this.#pulls.get(key);
+      const pull = running === undefined || running.isCancelled ? this.#startPull(key, image, credentials) : running;
+      await pull.wait(signal);
       this.#backOffs.delete(image);
       return undefined;
     } catch (error) {
@@ -108,15 +116,20 @@ export class ImageManager {
     }
   }
 
-  #startPull(key: string, image: string, credentials: readonly RegistryCredentials[]): Promise<void> {
-    const pull = this.#record(image, () => this.#tryEach(image, credentials))
-      .catch((error: unknown) => {
-        const now = this.#now();
-        if (this.#backOffs.size >= maxBackOffs) this.#backOffs.clear();
-        this.#backOffs.set(image, nextBackOff(this.#backOffs.get(image), now, now));
-        throw error;
-      })
-      .finally(() => this.#pulls.delete(key));
+  #startPull(key: string, image: string, credentials: readonly RegistryCredentials[]): SharedPull {
+    const pull: SharedPull = new SharedPull((signal) =>
+      this.#record(image, () => this.#tryEach(image, credentials, signal))
+        .catch((error: unknown) => {
+          if (signal.aborted) throw error;
+          const now = this.#now();
+          if (this.#backOffs.size >= maxBackOffs) this.#backOffs.clear();
+          this.#backOffs.set(image, nextBackOff(this.#backOffs.get(image), now, now));
+          throw error;
+        })
+        .finally(() => {
+          if (this.#pulls.get(key) === pull) this.#pulls.delete(key);
+        }),
+    );
     this.#pulls.set(key, pull);
     return pull;
   }
@@ -125,13 +138,16 @@ export class ImageManager {
    * Tries all credentials.
    * @throws {Error} with the messages of all failures, in upstream's format
    */
-  async #tryEach(image: string, credentials: readonly RegistryCredentials[]): Promise<void> {
+  async #tryEach(image: string, credentials: readonly RegistryCredentials[], signal: AbortSignal): Promise<void> {
     const failures = new Set<string>();
     // An outdated login of the node must not keep pods without Secrets from pulling public images.
     const hasSecret = credentials.some(({ secret }) => secret !== undefined);
     for (const entry of hasSecret ? credentials : [...credentials, undefined]) {
+      signal.throwIfAborted();
+      // A runtime can finish a pull just after it was cancelled. A private image would then lack its protection.
+      const cancel = entry?.secret === undefined ? signal : undefined;
       try {
-        return await this.#access.record(image, entry, () => this.#service.pull(image, entry));
+        return await this.#access.record(image, entry, () => this.#service.pull(image, entry, cancel));
       } catch (error) {
         failures.add(hidePassword((error as Error).message, entry));
       }

@@ -14,6 +14,7 @@ import type { SandboxConfig, ContainerConfig } from './container-config.ts';
  * - Containers can be created while their sandbox starts. They are started only after its network is set up.
  * - A sandbox may already run when it has been created. The exited containers of a sandbox stay when it is removed.
  * - A refused call throws a RuntimeError. After any other error, the outcome is unknown.
+ * - A signal drops a creation or start that the runtime has not received yet. The call then throws the signal's reason.
  * - Events can be lost. ContainerCache combines them with lists, and the rest of the kubelet reads that cache.
  *
  * @example
@@ -30,11 +31,11 @@ export interface ContainerRuntime {
   /** Makes sure that the image for sandboxes exists. */
   prepareSandboxImage(): Promise<void>;
 
-  createSandbox(config: SandboxConfig): Promise<string>;
-  startSandbox(id: string): Promise<void>;
+  createSandbox(config: SandboxConfig, signal?: AbortSignal): Promise<string>;
+  startSandbox(id: string, signal?: AbortSignal): Promise<void>;
   removeSandbox(id: string): Promise<void>;
-  createContainer(config: ContainerConfig): Promise<string>;
-  startContainer(id: string): Promise<void>;
+  createContainer(config: ContainerConfig, signal?: AbortSignal): Promise<string>;
+  startContainer(id: string, signal?: AbortSignal): Promise<void>;
   /** Sends the stop signal, and SIGKILL after the grace period. Resolves when the container has exited. */
   stopContainer(id: string, graceSeconds: number): Promise<void>;
   /** Kills a container if it runs, and removes it with its log. */

@@ -15,8 +15,8 @@ export interface ImageService {
   list(options?: { readonly all: boolean }): Promise<Image[]>;
   /** Returns undefined if the node does not have the image. */
   status(name: string): Promise<ImageStatus | undefined>;
-  /** Pulls an image. Fails if the pull makes no progress for five minutes. */
-  pull(name: string, login: RegistryLogin | undefined): Promise<void>;
+  /** Pulls an image. Fails if the pull makes no progress for five minutes, or if the signal cancels it. */
+  pull(name: string, login: RegistryLogin | undefined, signal?: AbortSignal): Promise<void>;
   /** Throws unless the registry accepts the login for an image. A pull by digest may not contact the registry. */
   verifyLogin(name: string, login: RegistryLogin | undefined): Promise<void>;
   /** Removes a name, and the image with its last name, or with any name. Fails if a container uses the image. */

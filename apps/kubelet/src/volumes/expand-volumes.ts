@@ -1,5 +1,5 @@
 import { enforcesSize, persistentVolumeClaims, persistentVolumes, type PersistentVolume, type Pod } from '@wherry/api';
-import { compareQuantities } from '@wherry/apimachinery';
+import { compareQuantities, logLevelOf } from '@wherry/apimachinery';
 import { pause } from '@wherry/basics';
 import { type EventRecorder, formatTime, type RestClient } from '@wherry/client';
 import { recordPodEvent } from '../events.ts';
@@ -33,7 +33,7 @@ export async function keepVolumesExpanded(
         const expand = (grown: PersistentVolume) =>
           plugin.expand?.(plugin.sourceOf({ name }, claimed), path) ?? applySizeLimit(path, grown);
         await expandIfGrown(parts, pod, claimed, expand).catch((err: unknown) =>
-          parts.log.warn({ volume: claimed.metadata.name, err }, 'size of a volume not updated'),
+          parts.log[logLevelOf(err)]({ volume: claimed.metadata.name, err }, 'size of a volume not updated'),
         );
       }
     }

@@ -19,7 +19,12 @@ async function findWith(images: object) {
     credentialProviders: [],
     now: () => 0,
   };
-  const worker = { history, parts, wake: () => undefined } as unknown as PodHandle;
+  const worker = {
+    history,
+    parts,
+    wake: () => undefined,
+    whileNeeding: () => new AbortController().signal,
+  } as unknown as PodHandle;
   Object.assign(worker, { steps: hostSteps(worker) });
   const imagePullSecrets = [{ name: 's' }, { name: '' }];
   const pod: Pod = { metadata: { name: 'p' }, spec: { containers: [], imagePullSecrets } };

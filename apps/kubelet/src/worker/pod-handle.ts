@@ -7,6 +7,9 @@ export interface PodHandle extends CoreHandle {
   /** Whether the pod no longer exists in the API. */
   readonly removed: boolean;
   readonly parts: KubeletComponents;
+  readonly ending: AbortSignal;
+  /** Returns a signal that is aborted when the pod ends, or when its containers get other images than this one. */
+  whileNeeding(image: string): AbortSignal;
   reject(rejection: AdmissionRejection): void;
   /** Computes the pod's status and writes it to the API. */
   report(): void;

@@ -3,6 +3,7 @@ import type { Pod, PodStatus } from '@wherry/api';
 import { withReportedResources, findPendingAllocation } from '../pod/state/allocation.ts';
 import { nodeShutdownReasons } from '../pod/state/pod-history.ts';
 import {
+  allContainers,
   isEnding,
   isHostNetwork,
   isStaticPod,
@@ -45,6 +46,9 @@ export class PodWorker extends WorkerCore implements PodHandle {
     },
   );
   readonly #trace = new PodTrace();
+  readonly #ending = new AbortController();
+  /** The signals of `whileNeeding`, by image. */
+  readonly #neededImages = new Map<string, AbortController>();
   /**
    * Whether the files in the pod's volumes may be outdated. True at the start, because objects may have changed while
    * no kubelet was running, and tokens are only kept in memory.
@@ -73,6 +77,17 @@ export class PodWorker extends WorkerCore implements PodHandle {
   /** The last status that the worker has computed for the API. */
   get reported(): PodStatus | undefined {
     return this.#reported;
+  }
+
+  get ending(): AbortSignal {
+    return this.#ending.signal;
+  }
+
+  whileNeeding(image: string): AbortSignal {
+    const needed = this.#neededImages.get(image) ?? new AbortController();
+    this.#neededImages.set(image, needed);
+    this.#dropUnwantedWork();
+    return needed.signal;
   }
 
   update(pod: Pod): void {
@@ -123,7 +138,8 @@ export class PodWorker extends WorkerCore implements PodHandle {
   }
 
   wake(): void {
-    if (!this.#isWaiting || this.removed || isEnding(this.pod, this.history)) this.#loop.request();
+    this.#dropUnwantedWork();
+    if (!this.#isWaiting || this.ending.aborted) this.#loop.request();
   }
 
   wakeIn(delayMs: number): void {
@@ -173,6 +189,19 @@ export class PodWorker extends WorkerCore implements PodHandle {
     if (!isStaticPod(this.pod)) this.parts.statuses.set(this.pod, status);
   }
 
+  #dropUnwantedWork(): void {
+    const { pod } = this;
+    if (this.removed || isEnding(pod, this.history)) this.#ending.abort();
+    if (this.#neededImages.size === 0) return;
+    const ofVolumes = (pod.spec.volumes ?? []).map(({ image }) => image?.reference);
+    const images = new Set([...allContainers(pod).map(({ image }) => image), ...ofVolumes]);
+    for (const [image, needed] of this.#neededImages) {
+      if (images.has(image) && !this.ending.aborted) continue;
+      this.#neededImages.delete(image);
+      needed.abort();
+    }
+  }
+
   #measureStart({ phase }: PodStatus): void {
     if (this.#receivedAtMs === undefined || phase === undefined || phase === 'Pending') return;
     if (phase === 'Running') this.parts.metrics.podStarted((this.parts.now() - this.#receivedAtMs) / 1000);
@@ -197,6 +226,8 @@ export class PodWorker extends WorkerCore implements PodHandle {
     if (needsNetwork && parts.network() === undefined) return this.wakeIn(1_000);
     if (this.useNewObjects()) this.#volumesStale = true;
     const actions = this.plan(pod, observed);
+    // The plan also ends a pod whose deadline has passed.
+    this.#dropUnwantedWork();
     this.report();
     await this.#restoreHostPorts(observed);
     await executeActions(this, pod, observed, actions);

@@ -155,7 +155,11 @@ async function createContainer(
     messageFile,
   });
   const attributes = { 'k8s.container.name': container.name };
-  return inSpan('runtime.v1.RuntimeService/CreateContainer', () => runtime.createContainer(config), attributes);
+  return inSpan(
+    'runtime.v1.RuntimeService/CreateContainer',
+    () => runtime.createContainer(config, worker.ending),
+    attributes,
+  );
 }
 
 /** Returns the files that the node adds to a container, unless its other mounts replace them. */

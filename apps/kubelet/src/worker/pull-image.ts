@@ -10,14 +10,17 @@ export function lookUpImage(worker: PodHandle, pod: Pod, { image, pullPolicy }: 
 }
 
 /** Pulls an image with the logins of the pod, of the node and of credential providers. */
-export async function pullImage(worker: PodHandle, pod: Pod, wanted: WantedImage): Promise<PullResult> {
+export async function pullImage(worker: PodHandle, pod: Pod, wanted: WantedImage): Promise<PullResult | undefined> {
   const { parts } = worker;
   const { image } = wanted;
+  const signal = worker.whileNeeding(image);
   const beganMs = parts.now();
   const { secrets, missing } = await pullSecrets(worker, pod);
   const ofPod = findRegistryCredentials(image, secrets);
   const ofNode = await readNodeCredentials(image, parts.rootDir, parts.log);
-  const failure = await parts.images.pull(image, [...ofPod, ...ofNode, ...(await askProviders(worker, wanted))]);
+  const logins = [...ofPod, ...ofNode, ...(await askProviders(worker, wanted))];
+  const failure = await parts.images.pull(image, logins, signal);
+  if (signal.aborted) return undefined;
   const now = parts.now();
   const found = failure === undefined ? await parts.images.inspect(image) : undefined;
   if (found !== undefined) return { id: found.id, durationMs: now - beganMs };

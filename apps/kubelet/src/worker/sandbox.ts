@@ -40,8 +40,8 @@ export function createSandbox(worker: PodHandle, pod: Pod, attempt: number, chan
   const ips = reserved.then((addresses) => addresses ?? started);
   const files = ips.then((addresses) => writeFiles(worker, pod, addresses));
   const id = Promise.all([created, files]).then(([sandboxId]) => sandboxId);
-  // The next sync must not begin while the sandbox still starts, even if the files could not be written.
-  const ready = Promise.allSettled([started, id]).then(async () => void (await Promise.all([started, id])));
+  // The next sync must not begin while the sandbox still starts or its files are written, even after a failure.
+  const ready = Promise.allSettled([started, files, id]).then(async () => void (await Promise.all([started, id])));
   ready.then(
     () => {
       worker.history.sandboxHold = undefined;
@@ -74,7 +74,7 @@ async function createContainer(
   const hostname = podNames(pod, dns.clusterDomain).kernelHostname;
   await checkSandboxSupport(worker, pod);
   const placement = { handler: await runtimeHandlerOf(worker, pod), cgroupParent };
-  return runtime.createSandbox({ pod, attempt, hostname, placement });
+  return runtime.createSandbox({ pod, attempt, hostname, placement }, worker.ending);
 }
 
 /** Returns the addresses of the sandbox. */
@@ -86,7 +86,7 @@ async function startSandbox(
   cgroupParent: string | undefined,
 ): Promise<readonly string[]> {
   const { runtime, containerCache } = worker.parts;
-  await runtime.startSandbox(id);
+  await runtime.startSandbox(id, worker.ending);
   // The limits are set only now, because a low CPU limit would slow down the start of the sandbox.
   const steps = [
     setPodCgroup(worker, pod, cgroupParent),
@@ -134,6 +134,7 @@ async function writeFiles(worker: PodHandle, pod: Pod, addresses: readonly strin
 }
 
 function reportFailure(worker: PodHandle, pod: Pod, error: unknown): void {
+  if (worker.ending.aborted) return;
   const now = worker.parts.now();
   const message = (error as Error).message;
   const before = worker.history.sandboxHold;

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { deepEqual, isNotFound, StatusError } from '@wherry/apimachinery';
+import { deepEqual, isNotFound, logLevelOf, StatusError } from '@wherry/apimachinery';
 import { pods, type Pod, type PodStatus } from '@wherry/api';
 import { tracing, type SpanRunner } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
@@ -112,7 +112,7 @@ export class StatusWriter {
       } catch (error) {
         if (isNotFound(error) || !this.#entries.has(uid ?? '')) entry.wanted = undefined;
         else {
-          this.#log.warn({ pod: name, namespace, err: error }, 'pod status not written');
+          this.#log[logLevelOf(error)]({ pod: name, namespace, err: error }, 'pod status not written');
           if (isRejection(error) && entry.wanted === wanted) entry.rejection.resolve();
           await sleep(delayMs, undefined, { ref: false });
           delayMs = Math.min(delayMs * 2, maxRetryMs);

@@ -1,4 +1,4 @@
-import { isNotFound } from '@wherry/apimachinery';
+import { isNotFound, logLevelOf } from '@wherry/apimachinery';
 import type { EventRecorder } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import type { PodInfo } from '@wherry/scheduling';
@@ -28,7 +28,7 @@ export async function evictVictims(
     } catch (error) {
       if (isNotFound(error)) return true;
       victim.preempted = false;
-      if (!signal.aborted) log.warn({ err: error, pod: key }, 'pod not preempted');
+      if (!signal.aborted) log[logLevelOf(error)]({ err: error, pod: key }, 'pod not preempted');
       return false;
     }
     recorder.event(pod, 'Normal', 'Preempted', `Preempted by pod ${preemptor.uid} on node ${nodeName}`);

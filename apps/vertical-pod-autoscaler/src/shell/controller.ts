@@ -1,5 +1,5 @@
 import type { Pod } from '@wherry/api';
-import { deepEqual, isNotFound } from '@wherry/apimachinery';
+import { deepEqual, isNotFound, logLevelOf } from '@wherry/apimachinery';
 import {
   customResource,
   EventRecorder,
@@ -119,7 +119,8 @@ class Controller {
       // One autoscaler must not stop the others. The next round is its retry.
       await this.#sync(checked, round, state.memories).catch((error: unknown) => {
         this.#signal.throwIfAborted();
-        if (!isNotFound(error)) log.warn({ err: error, autoscaler: keyOf(checked.autoscaler) }, 'sync failed');
+        if (!isNotFound(error))
+          log[logLevelOf(error)]({ err: error, autoscaler: keyOf(checked.autoscaler) }, 'sync failed');
       });
     }
     return { requeueAfterMs: Math.max(1, state.dueMs - clock.monotonicMs()) };

@@ -84,3 +84,16 @@ test.each([
   await recorder.flush(60_000);
   expect(errors).toHaveLength(errorCount);
 });
+
+test.for([
+  { ...failure(403, 'Forbidden'), details: { causes: [{ reason: 'NamespaceTerminating' }] } },
+  { ...failure(404, 'NotFound'), details: { kind: 'namespaces', name: 'n' } },
+])('an event that a deleted namespace refuses with $code is dropped without an error', async (status) => {
+  const errors: unknown[] = [];
+  await using server = await startFakeServer((_request, response) => sendJson(response, status.code, status));
+  await using client = new RestClient(server.config);
+  const recorder = new EventRecorder(client, 'test', { onError: (error) => void errors.push(error) });
+  recorder.event(pod, 'Normal', 'Killing', 'Stopping container app');
+  await recorder.flush(60_000);
+  expect(errors).toEqual([]);
+});

@@ -1,5 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isAlreadyExists, isNotFound, StatusError, type KubeObject } from '@wherry/apimachinery';
+import {
+  isAlreadyExists,
+  isNamespaceTerminating,
+  isNotFound,
+  missingResourceOf,
+  StatusError,
+  type KubeObject,
+} from '@wherry/apimachinery';
 import type { Event, ObjectReference } from '@wherry/api';
 import { tracing } from '@wherry/basics';
 import { EventCorrelator, type EventMoment, type EventWrite } from './event-correlator.ts';
@@ -119,6 +126,8 @@ export class EventRecorder {
       } catch (error) {
         // The previous attempt has written the Event, but its response was lost.
         if (attempts > 1 && isAlreadyExists(error)) return;
+        // The objects of a deleted namespace still cause Events while they end.
+        if (isNamespaceTerminating(error) || missingResourceOf(error) === 'namespaces') return;
         const final = error instanceof StatusError && error.code < 500 && error.code !== 429;
         if (final || attempts >= maxAttempts) {
           this.#onError(error);

@@ -32,19 +32,20 @@ export class CriImages implements ImageService {
     return { ...imageOf(found), user, labels: found.configuration.Labels, layers: found.layers };
   }
 
-  async pull(name: string, login: RegistryLogin | undefined): Promise<void> {
-    await this.verifyLogin(name, login);
+  async pull(name: string, login: RegistryLogin | undefined, signal?: AbortSignal): Promise<void> {
+    await this.verifyLogin(name, login, signal);
     this.#report('pull', withDefaultTag(name));
   }
 
   /** CRI runtimes ask the registry at each pull, also for a digest that they have. */
-  async verifyLogin(name: string, login: RegistryLogin | undefined): Promise<void> {
+  async verifyLogin(name: string, login: RegistryLogin | undefined, signal?: AbortSignal): Promise<void> {
     const auth = login && { username: login.username, password: login.password, serverAddress: registryUrl(login) };
     await converted(
       this.#cri.images.call(
         'PullImage',
         { image: { image: qualifiedName(withDefaultTag(name)) }, auth },
         pullTimeoutMs,
+        signal,
       ),
     );
   }

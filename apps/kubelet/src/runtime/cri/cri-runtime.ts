@@ -101,7 +101,7 @@ export class CriRuntime implements ContainerRuntime {
     return Promise.resolve();
   }
 
-  async createSandbox(config: SandboxConfig): Promise<string> {
+  async createSandbox(config: SandboxConfig, signal?: AbortSignal): Promise<string> {
     const image = this.info.sandboxImage;
     // The runtime would pull a missing image, also one under wherry/.
     if (ownImageName(image) !== undefined) {
@@ -110,6 +110,7 @@ export class CriRuntime implements ContainerRuntime {
         this.#options.log.debug({ image, err: error }, 'built-in sandbox image not loaded');
       });
     }
+    signal?.throwIfAborted();
     return converted(this.#sandboxes.run(config, image));
   }
 
@@ -122,11 +123,13 @@ export class CriRuntime implements ContainerRuntime {
     return converted(this.#sandboxes.remove(id));
   }
 
-  createContainer(config: ContainerConfig): Promise<string> {
+  async createContainer(config: ContainerConfig, signal?: AbortSignal): Promise<string> {
+    signal?.throwIfAborted();
     return converted(this.#createContainer(config));
   }
 
-  async startContainer(containerId: string): Promise<void> {
+  async startContainer(containerId: string, signal?: AbortSignal): Promise<void> {
+    signal?.throwIfAborted();
     await converted(this.#cri.runtime.call('StartContainer', { containerId }));
   }
 

@@ -41,9 +41,10 @@ export class DockerImages implements ImageService {
     return { ...imageOf(info), user: info.Config?.User ?? '', labels, layers: info.RootFS.Layers ?? [] };
   }
 
-  async pull(name: string, login: RegistryLogin | undefined): Promise<void> {
+  async pull(name: string, login: RegistryLogin | undefined, signal?: AbortSignal): Promise<void> {
+    const options = { ...registryOptions(login), ...(signal && { abortSignal: signal }) };
     // Without a tag, Docker would pull all tags.
-    const progress = await this.#dockerWithoutTimeout.pull(withDefaultTag(name), registryOptions(login));
+    const progress = await this.#dockerWithoutTimeout.pull(withDefaultTag(name), options);
     await waitForSuccess(progress as Readable, `pull of ${name}`);
   }
 

@@ -90,10 +90,10 @@ class DockerRuntime implements ContainerRuntime {
     return ensurePauseImage(this.#docker, this.info.sandboxImage);
   }
 
-  async createSandbox(config: SandboxConfig): Promise<string> {
+  async createSandbox(config: SandboxConfig, signal?: AbortSignal): Promise<string> {
     const settings = createSandboxConfig(this.#options.owner, this.info.sandboxImage, config, this.#options.limits);
     try {
-      return await this.#create(settings);
+      return await this.#create(settings, signal);
     } catch (error) {
       const { handler } = config.placement;
       if (
@@ -107,19 +107,19 @@ class DockerRuntime implements ContainerRuntime {
       // 404: the image was removed.
       if (engineStatusCode(error) !== 404) throw error;
       await this.prepareSandboxImage();
-      return this.#create(settings);
+      return this.#create(settings, signal);
     }
   }
 
-  startSandbox(id: string): Promise<void> {
-    return this.startContainer(id);
+  startSandbox(id: string, signal?: AbortSignal): Promise<void> {
+    return this.startContainer(id, signal);
   }
 
   removeSandbox(id: string): Promise<void> {
     return this.removeContainer(id);
   }
 
-  async createContainer(config: ContainerConfig): Promise<string> {
+  async createContainer(config: ContainerConfig, signal?: AbortSignal): Promise<string> {
     const { pod, user, imageUser, seccompFile } = config;
     const { owner, limits } = this.#options;
     const identity = needsImageAccounts(pod, user ?? imageUser)
@@ -129,13 +129,13 @@ class DockerRuntime implements ContainerRuntime {
     const seccompJson = seccompFile === undefined ? undefined : await readSeccompProfile(seccompFile);
     const input = { ...config, ...identity, seccompJson, owner, limits, engine: this.info };
     const cdiDevices = input.engine.cdi ? [] : cdiDeviceNames(config);
-    if (cdiDevices.length === 0) return this.#create(createContainerConfig(input));
+    if (cdiDevices.length === 0) return this.#create(createContainerConfig(input), signal);
     const { applyCdiDevices } = await import('./cdi/apply-cdi.ts');
-    return this.#create(createContainerConfig(await applyCdiDevices(input, cdiDevices)));
+    return this.#create(createContainerConfig(await applyCdiDevices(input, cdiDevices)), signal);
   }
 
-  async startContainer(id: string): Promise<void> {
-    await this.#changes.run(() => this.#docker.getContainer(id).start());
+  async startContainer(id: string, signal?: AbortSignal): Promise<void> {
+    await this.#changes.run(() => this.#docker.getContainer(id).start(), signal);
   }
 
   stopContainer(id: string, graceSeconds: number): Promise<void> {
@@ -236,9 +236,9 @@ class DockerRuntime implements ContainerRuntime {
     return logBytes(logPath, this.#options.limits.logFiles);
   }
 
-  async #create(settings: ContainerCreateOptions): Promise<string> {
+  async #create(settings: ContainerCreateOptions, signal: AbortSignal | undefined): Promise<string> {
     const create = (): Promise<string> =>
-      this.#changes.run(async () => (await this.#docker.createContainer(settings)).id);
+      this.#changes.run(async () => (await this.#docker.createContainer(settings)).id, signal);
     try {
       return await create();
     } catch (error) {

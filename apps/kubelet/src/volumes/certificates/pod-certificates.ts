@@ -6,6 +6,7 @@ import {
   type PodCertificateProjection,
   type PodCertificateRequest,
 } from '@wherry/api';
+import { logLevelOf } from '@wherry/apimachinery';
 import { runWorkers, WorkQueue, type Clock, type EventRecorder, type RestClient } from '@wherry/client';
 import type { PodKey } from '@wherry/pki/pod-key';
 import { recordPodEvent } from '../../events.ts';
@@ -63,7 +64,7 @@ export class PodCertificates {
   async run(signal: AbortSignal): Promise<void> {
     const onError = (podUid: string, error: unknown): void => {
       const { name, namespace } = this.#pods.get(podUid)?.pod.metadata ?? {};
-      this.#options.log.warn({ pod: name, namespace, err: error }, 'pod certificate not requested');
+      this.#options.log[logLevelOf(error)]({ pod: name, namespace, err: error }, 'pod certificate not requested');
     };
     await runWorkers(this.#queue, workers, (podUid) => this.#sync(podUid, signal), signal, onError);
     this.#queue.shutDown();

@@ -1,5 +1,6 @@
 import { basename, join } from 'node:path';
 import { nodes, sharedVolumes, type Node, type SharedFolder } from '@wherry/api';
+import { logLevelOf } from '@wherry/apimachinery';
 import { ConcurrencyLimit } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import type { Logger } from '../../logger.ts';
@@ -40,7 +41,9 @@ export class SharedFolderCleaner {
       this.#removing.add(key);
       this.#limit
         .run(() => this.#answer(metadata, key))
-        .catch((err: unknown) => this.#log.warn({ volume: basename(key), err }, 'removal of a volume not reported'))
+        .catch((err: unknown) =>
+          this.#log[logLevelOf(err)]({ volume: basename(key), err }, 'removal of a volume not reported'),
+        )
         .finally(() => this.#removing.delete(key));
     }
   }

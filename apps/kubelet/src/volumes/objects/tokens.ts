@@ -1,4 +1,5 @@
 import { serviceAccounts, type Pod, type ServiceAccountTokenProjection, type TokenRequest } from '@wherry/api';
+import { isNamespaceTerminating } from '@wherry/apimachinery';
 import { formatTime, type RestClient } from '@wherry/client';
 import type { Logger } from '../../logger.ts';
 import { VolumeError } from '../disk/volume-error.ts';
@@ -88,7 +89,8 @@ export class ServiceAccountTokens {
       if (cached === undefined || this.#now() >= cached.expiresAtMs) throw error;
       // The old token is still valid, so it is used until the next attempt.
       cached.refreshAtMs = this.#now() + retryMs;
-      this.#log.warn({ pod: pod.metadata.name, err: error }, 'service account token not renewed');
+      if (!isNamespaceTerminating(error))
+        this.#log.warn({ pod: pod.metadata.name, err: error }, 'service account token not renewed');
       return cached;
     }
   }

@@ -18,6 +18,8 @@ export interface CoreHandle {
   readonly history: PodHistory;
   readonly parts: CoreParts;
   readonly steps: NodeSteps;
+  /** Aborted when the pod begins to end, so that its waiting starts are dropped. Simulated nodes have no queues. */
+  readonly ending?: AbortSignal;
   /** Requests another sync of the pod. */
   wake(): void;
   /** Requests a sync after a delay. If there are several requests, the earliest time is used. */
@@ -47,7 +49,8 @@ export interface NodeSteps {
   nextBackOff(before: BackOff | undefined, afterExitMs: number): BackOff;
   createSandbox(pod: Pod, action: Action<'createSandbox'>): PendingSandbox;
   lookUpImage(pod: Pod, wanted: WantedImage): Promise<ImageLookup>;
-  pullImage(pod: Pod, wanted: WantedImage): Promise<PullResult>;
+  /** Returns undefined if the pod no longer needs the image. */
+  pullImage(pod: Pod, wanted: WantedImage): Promise<PullResult | undefined>;
   prepareStarts(pod: Pod, sandbox: PendingSandbox): ContainerStarter;
   /** Rejects if the hook fails. */
   runHook(target: HookTarget, handler: LifecycleHandler, timeoutMs: number): Promise<void>;

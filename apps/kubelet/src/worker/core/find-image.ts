@@ -56,6 +56,7 @@ async function pull(worker: CoreHandle, pod: Pod, wanted: WantedImage): Promise<
   const { key, image } = wanted;
   try {
     const result = await worker.steps.pullImage(pod, wanted);
+    if (result === undefined) return;
     if ('id' in result) {
       recordPulled(wanted, result.durationMs);
       history.pulled[key] = result.id;

@@ -50,7 +50,7 @@ async function startOne(context: StartContext, action: Start): Promise<void> {
   const { history, parts, steps } = worker;
   const { name, afterExitMs } = action;
   const container = allContainers(pod).find((candidate) => candidate.name === name);
-  if (container === undefined) return;
+  if (container === undefined || worker.ending?.aborted) return;
   try {
     // Otherwise, each attempt to mount a volume could pull the image again.
     if (history.holds[name]?.reason === 'ContainerCreating') await starter.waitForVolumes();
@@ -71,6 +71,8 @@ async function startOne(context: StartContext, action: Start): Promise<void> {
     if (afterExitMs !== undefined) history.restarts[name] = steps.nextBackOff(history.restarts[name], afterExitMs);
   } catch (error) {
     if (isConnectionError(error)) throw error;
+    // The start was dropped, or objects such as Secrets were deleted together with the pod.
+    if (worker.ending?.aborted) return;
     delayRetry(context, name, error);
     if (error instanceof ContainerStartError && error.reason === startFailed)
       history.restarts[name] = steps.nextBackOff(history.restarts[name], afterExitMs ?? parts.now());
@@ -83,13 +85,18 @@ async function startCreated(context: StartContext, container: Container, id: str
   const { runtime, containerCache } = parts;
   // The container was created while the sandbox was starting. It can start when the sandbox is ready.
   await sandbox.ready;
+  worker.ending?.throwIfAborted();
   await starter.beforeStart?.();
   if (container.lifecycle?.postStart !== undefined) history.hooks[id] = 'running';
   try {
     const attributes = { 'k8s.container.name': container.name };
-    await inSpan('runtime.v1.RuntimeService/StartContainer', () => runtime.startContainer(id), attributes);
+    await inSpan(
+      'runtime.v1.RuntimeService/StartContainer',
+      () => runtime.startContainer(id, worker.ending),
+      attributes,
+    );
   } catch (error) {
-    if (isConnectionError(error)) throw error;
+    if (isConnectionError(error) || error === worker.ending?.reason) throw error;
     await failIfSandboxEnded(worker, await sandbox.id, id);
     await containerCache.refresh?.(id);
     // The cached message has no values of variables.

@@ -141,6 +141,22 @@ const stories: readonly Suite[] = [
     programs: ['postgres', 'getfattr:attr'],
   },
   {
+    name: 'volume-move-checks',
+    level: 'all',
+    minutes: 4,
+    files: 'test/hosts/moves/preparation.test.ts',
+    covers: volumeMoves,
+    programs: ['getfattr:attr'],
+  },
+  {
+    name: 'volume-move-pairs',
+    level: 'all',
+    minutes: 5,
+    files: 'test/hosts/moves/pairs.test.ts',
+    covers: [...volumeMoves, 'apps/wherry/src/life-cycle/{backups,restore}'],
+    programs: ['getfattr:attr'],
+  },
+  {
     name: 'volume-move-crashes',
     level: 'all',
     minutes: 10,

@@ -29,3 +29,4 @@ export { checkServerIdentity, trustAnchors, type TrustAnchors } from './trust-an
 export * from './user-namespace.ts';
 export * from './varint.ts';
 export { isMountedAnywhere } from './mounted-anywhere.ts';
+export { together } from './together.ts';

@@ -112,6 +112,7 @@ class SnapshotReader {
       volumes: undefined as Snapshot['volumes'],
       customObjects: [] as KubeObject[],
       usedVolumes: undefined as Snapshot['usedVolumes'],
+      disks: undefined as Snapshot['disks'],
       ingresses: undefined as Snapshot['ingresses'],
       entries: undefined as Snapshot['entries'],
       skipped: [] as string[],
@@ -197,7 +198,8 @@ class SnapshotReader {
       this.snapshot.skipped.push('the usage of volumes');
       return;
     }
-    const { folders, unread } = await readNodeFolders(nodesWithClaims(view, volumes), this.#get);
+    this.snapshot.disks = await readNodeFolders(nodesWithClaims(view, volumes), this.#get);
+    const { folders, unread } = this.snapshot.disks;
     this.snapshot.usedVolumes = usedVolumesOf(volumes, folders);
     if (unread.length > 0)
       this.snapshot.skipped.push(`the usage of volumes on ${listNames(unread.map(({ node }) => node))}`);

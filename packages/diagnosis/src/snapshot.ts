@@ -1,6 +1,6 @@
 import type * as api from '@wherry/api';
 import type { AcmeRecord } from '@wherry/api/ingress-certificates';
-import type { UsedVolume } from '@wherry/api/volume-usage';
+import type { NodeFolders, UsedVolume } from '@wherry/api/volume-usage';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Gateway, GatewayClass, ReferenceGrant, Route } from './gateway-api.ts';
 
@@ -62,6 +62,8 @@ export interface Snapshot {
   readonly customObjects?: readonly KubeObject[] | undefined;
   /** The volumes of bound claims that a kubelet has measured. Only a thorough snapshot has them. */
   readonly usedVolumes?: readonly UsedVolume[] | undefined;
+  /** The folders of volumes that the kubelets report. Only a thorough snapshot has them. */
+  readonly disks?: NodeFolders | undefined;
   readonly ingresses?: IngressFacts | undefined;
   /** The keys of the ConfigMaps and Secrets that the examined pods use, by `keyOf`. */
   readonly entries?: Readonly<Record<string, readonly Entry[]>> | undefined;

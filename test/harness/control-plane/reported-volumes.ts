@@ -76,15 +76,15 @@ async function addClaim(client: RestClient, name: string, source: string | objec
   const size = { storage: '1Gi' };
   const common = { accessModes: ['ReadWriteOnce'], storageClassName: 'disk' };
   const location = isLocalPath ? { hostPath: { path: `/data/${name}` } } : source;
-  await create(client, 'persistentvolumes', {
-    metadata: { name, annotations },
-    spec: { ...common, ...location, capacity: size, claimRef: { namespace: 'default', name } },
-    status: { phase: 'Bound' },
-  });
-  await create(client, 'namespaces/default/persistentvolumeclaims', {
+  const { uid } = await create(client, 'namespaces/default/persistentvolumeclaims', {
     metadata: { name },
     spec: { ...common, volumeName: name, resources: { requests: size } },
     status: { phase: 'Bound', capacity: size },
+  });
+  await create(client, 'persistentvolumes', {
+    metadata: { name, annotations },
+    spec: { ...common, ...location, capacity: size, claimRef: { namespace: 'default', name, uid } },
+    status: { phase: 'Bound' },
   });
 }
 
@@ -92,8 +92,13 @@ async function create(
   client: RestClient,
   collection: string,
   { status, ...body }: { metadata: { name: string; annotations?: object }; spec: object; status: object },
-): Promise<void> {
-  await client.request({ method: 'POST', path: `/api/v1/${collection}`, body });
+): Promise<{ uid: string }> {
+  const { metadata } = await client.request<{ metadata: { uid: string } }>({
+    method: 'POST',
+    path: `/api/v1/${collection}`,
+    body,
+  });
   const path = `/api/v1/${collection}/${body.metadata.name}/status`;
   await client.request({ method: 'PATCH', path, contentType: 'application/merge-patch+json', body: { status } });
+  return metadata;
 }

@@ -9,6 +9,7 @@ import { startHosts } from '../../harness/hosts/hosts.ts';
 import { shortPeriods } from '../../harness/hosts/one-host.ts';
 import { eventually } from '../../harness/wait.ts';
 import { runUntil } from './gate.ts';
+import { printed } from './printed.ts';
 import { Writer } from './writer.ts';
 
 let cluster: Cluster;
@@ -20,11 +21,6 @@ let interrupted: Record<'verified' | 'begun', Writer>;
 
 const kubectl = (line: string) => plane.kubectl(line.split(' '));
 const why = async (what: string) => (await plane.wherry(['why', what])).stdout;
-/** Returns the arguments of the first printed command that matches. */
-function printed(text: string, pattern: RegExp): string[] {
-  expect(text).toMatch(pattern);
-  return pattern.exec(text)![0].split(' ').slice(1);
-}
 
 beforeAll(async () => {
   cluster = await makeClusterWithOwnDisks(await startHosts(3), [shortPeriods]);

@@ -44,7 +44,7 @@ export function reconcileBackups({ node, volumes, remoteVolumes }: NodeBackupsVi
     const backup = report && { ...report, node: name };
     if (volume === undefined || backup === undefined || deepEqual(lastBackupOf(volume), backup))
       nodeChanges[key] = null;
-    else patch.push(annotate('persistentvolumes', volume, lastBackupAnnotations(backup)));
+    else patch.push(annotate('persistentvolumes', volume, lastBackupAnnotations(backup, volume)));
   }
   const remote = remoteVolumes.toSorted().join();
   if (remote !== (annotations[backupHooks.remoteAnnotation] ?? ''))

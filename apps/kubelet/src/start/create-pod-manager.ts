@@ -27,6 +27,7 @@ import { FolderMeter } from '../stats/folder-meter.ts';
 import { CertificateSources } from '../volumes/certificates/certificate-sources.ts';
 import { CsiPlugin } from '../volumes/csi-plugin.ts';
 import { diskThreshold } from '../eviction/thresholds.ts';
+import type { MoverOptions } from '../volumes/move/move-context.ts';
 import { VolumeMover } from '../volumes/move/volume-mover.ts';
 import { ClaimResolver } from '../volumes/objects/claim-resolver.ts';
 import { ConfigObjectManager } from '../volumes/objects/config-objects.ts';
@@ -73,6 +74,7 @@ export async function createPodManager(
   const probeMetrics = new ProbeMetrics();
   const access = { client, recorder, log, nodeName };
   const refresh = (uid: string): void => manager.refreshVolumes(uid);
+  const preparePod: MoverOptions['preparePod'] = (...call) => manager.prepareArrival(...call);
   const csi = await CsiPlugin.open({
     ...access,
     rootDir: options.rootDir,
@@ -97,7 +99,7 @@ export async function createPodManager(
     tokens: new ServiceAccountTokens(client, log, refresh, now),
     certificates: new CertificateSources({ ...access, clock: systemClock, node: () => parts.node(), changed: refresh }),
     claims: new ClaimResolver(client),
-    mover: new VolumeMover({ client, log, nodeName, rootDir: options.rootDir, evictionBytes: diskThreshold(options) }),
+    mover: new VolumeMover({ ...access, rootDir: options.rootDir, evictionBytes: diskThreshold(options), preparePod }),
     devices: await openDevices({ flags: options, log, signal }, local.host.info.bootID, () => manager, changed),
     probeMetrics,
     prober: createProber(runtime, recorder, probeMetrics, (uid) => manager.wake(uid)),

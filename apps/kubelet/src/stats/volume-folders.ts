@@ -1,12 +1,13 @@
 import { basename } from 'node:path';
-import { parseVolumeFolderName, type Pod, type VolumeFolder, type VolumeRecord } from '@wherry/api';
+import { parseVolumeFolderName, type Pod, type VolumeFolder } from '@wherry/api';
+import type { RecordedFolder } from '../volumes/disk/volume-records.ts';
 import type { StatsSources } from './stats-sources.ts';
 import { readClaimStats, type MeasuredVolume } from './volume-stats.ts';
 
 /** Creates the response of /stats/volumes: the recorded folders, and the other PersistentVolumes of the pods. */
 export async function readVolumeFolders(
   parts: StatsSources,
-  records: readonly VolumeRecord[],
+  records: readonly RecordedFolder[],
   pods: readonly Pod[],
 ): Promise<VolumeFolder[]> {
   const found = await Promise.all([
@@ -17,12 +18,15 @@ export async function readVolumeFolders(
   return [...new Map(found.flat().map((folder) => [keyOf(folder), folder])).values()];
 }
 
-async function readRecorded({ folders }: StatsSources, { path, claim }: VolumeRecord): Promise<VolumeFolder[]> {
+async function readRecorded(
+  { folders }: StatsSources,
+  { path, claim, arrivalTime }: RecordedFolder,
+): Promise<VolumeFolder[]> {
   const name = parseVolumeFolderName(basename(path));
   if (name === undefined) return [];
   const usage = await folders.read(basename(path), path);
   if (usage === 'missing') return [{ ...name, claim, path, isMissing: true }];
-  return [{ ...name, claim, path, isMissing: false, ...(usage && sizesOf(usage)) }];
+  return [{ ...name, claim, path, arrivalTime, isMissing: false, ...(usage && sizesOf(usage)) }];
 }
 
 async function readMounted(parts: StatsSources, pod: Pod): Promise<VolumeFolder[]> {

@@ -39,8 +39,7 @@ export class FolderCopy {
 
   async connect(request: string, signal: AbortSignal = new AbortController().signal): Promise<Socket> {
     const [client, stream] = await this.socketPair();
-    const folders = { path: join(this.dir, 'source'), workDir: join(this.dir, 'work') };
-    const sender = sendFolder({ ...folders, request, stream, signal })
+    const sender = sendFolder({ path: join(this.dir, 'source'), request, stream, signal })
       .catch((error: Error) => this.sourceErrors.push(error.message))
       .finally(() => {
         this.sentBytes += stream.bytesWritten;

@@ -56,7 +56,7 @@ export async function prepareProvisionedDirectory(path: string, isUsed: boolean)
   if (existsSync(path)) return prepareHostPath(path, 'Directory');
   if (!isUsed) return createSharedDirectory(path);
   throw new VolumeError(
-    `path "${path}" does not exist, but the volume was in use: mount its disk or restore the directory, or delete the claim and the pod to get an empty volume`,
+    `path "${path}" does not exist, but the volume was in use: mount its disk or restore the directory, or delete the claim and the pod to get an empty volume. "wherry volume list" shows whether another node has the data`,
   );
 }
 

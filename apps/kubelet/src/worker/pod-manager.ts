@@ -1,4 +1,4 @@
-import { isPodTerminal, nodes, type Node, type Pod } from '@wherry/api';
+import { isPodTerminal, nodes, type Node, type Pod, type PodToPrepare } from '@wherry/api';
 import { recordPodEvent } from '../events.ts';
 import type { DeviceUse } from '../plugins/devices/device-manager.ts';
 import type { AdmissionRejection } from '../pod/admission/admission-rejection.ts';
@@ -9,6 +9,7 @@ import { isEnding, isStaticPod, runningContainers } from '../pod/state/pod-prope
 import type { KubeletComponents } from './kubelet-components.ts';
 import { allocateDevices, refreshDevices } from './pod-devices.ts';
 import { PodWorker } from './pod-worker.ts';
+import { prepareArrival } from './prepare-arrival.ts';
 
 /** Manages the pods of this node. It admits new pods, grants resizes, and runs one worker for each pod. */
 export class PodManager {
@@ -163,6 +164,15 @@ export class PodManager {
     const refusal = this.#check(pod, node);
     if (refusal !== undefined) worker.reject(refusal);
     else await allocateDevices(worker, pod);
+  }
+
+  /** Gets ready for a pod that will follow its volume to this node. Rejects if the pod could not start here. */
+  async prepareArrival(input: PodToPrepare, signal: AbortSignal): Promise<void> {
+    const node = this.#parts.node();
+    const refusal =
+      node && this.#check({ ...input.pod, spec: { ...input.pod.spec, nodeName: node.metadata.name } }, node);
+    if (refusal !== undefined) throw new Error(refusal.message);
+    await prepareArrival(this.#parts, input, signal);
   }
 
   #check(pod: Pod, node: Node): AdmissionRejection | undefined {

@@ -3,7 +3,14 @@ import { recordPodEvent } from '../events.ts';
 import { readNodeCredentials } from '../images/node-credentials.ts';
 import { findRegistryCredentials, type RegistryCredentials } from '../images/registry-credentials.ts';
 import type { ImageLookup, PullResult, WantedImage } from './core/core-handle.ts';
+import type { KubeletComponents } from './kubelet-components.ts';
 import type { PodHandle } from './pod-handle.ts';
+
+interface ImageRequest {
+  readonly image: string;
+  /** Undefined for a pod of another node, which gets no events from this one. */
+  readonly record?: WantedImage['record'];
+}
 
 export function lookUpImage(worker: PodHandle, pod: Pod, { image, pullPolicy }: WantedImage): Promise<ImageLookup> {
   return worker.parts.images.findLocally(image, pullPolicy, async () => (await pullSecrets(worker, pod)).secrets);
@@ -16,9 +23,7 @@ export async function pullImage(worker: PodHandle, pod: Pod, wanted: WantedImage
   const signal = worker.whileNeeding(image);
   const beganMs = parts.now();
   const { secrets, missing } = await pullSecrets(worker, pod);
-  const ofPod = findRegistryCredentials(image, secrets);
-  const ofNode = await readNodeCredentials(image, parts.rootDir, parts.log);
-  const logins = [...ofPod, ...ofNode, ...(await askProviders(worker, wanted))];
+  const logins = await findLogins(parts, wanted, secrets);
   const failure = await parts.images.pull(image, logins, signal);
   if (signal.aborted) return undefined;
   const now = parts.now();
@@ -30,6 +35,17 @@ export async function pullImage(worker: PodHandle, pod: Pod, wanted: WantedImage
   }
   const message = failure?.error ?? 'image not found after the pull';
   return { message, sinceMs: now, untilMs: now + (failure?.delayMs ?? worker.steps.retryMs) };
+}
+
+/** Returns the logins for an image, in the order in which to try them. */
+export async function findLogins(
+  parts: KubeletComponents,
+  wanted: ImageRequest,
+  secrets: readonly Secret[],
+): Promise<RegistryCredentials[]> {
+  const ofPod = findRegistryCredentials(wanted.image, secrets);
+  const ofNode = await readNodeCredentials(wanted.image, parts.rootDir, parts.log);
+  return [...ofPod, ...ofNode, ...(await askProviders(parts, wanted))];
 }
 
 /** Reads the imagePullSecrets of a pod. Those that cannot be read are skipped, because the registry may not need them. */
@@ -51,11 +67,11 @@ async function pullSecrets({ parts }: PodHandle, pod: Pod): Promise<{ secrets: S
 }
 
 /** As in upstream, the pull goes on without the logins of a provider that has failed. */
-async function askProviders({ parts }: PodHandle, wanted: WantedImage): Promise<RegistryCredentials[]> {
+async function askProviders(parts: KubeletComponents, wanted: ImageRequest): Promise<RegistryCredentials[]> {
   const { image } = wanted;
   const failed = ({ message, cause }: Error): [] => {
     parts.log.warn({ image, reason: message, output: cause }, 'registry logins not provided');
-    wanted.record('Warning', 'FailedToRetrieveImagePullSecret', `No login for image "${image}": ${message}`);
+    wanted.record?.('Warning', 'FailedToRetrieveImagePullSecret', `No login for image "${image}": ${message}`);
     return [];
   };
   const asked = parts.credentialProviders.map((provider) => provider.credentialsFor(image, parts.now()).catch(failed));

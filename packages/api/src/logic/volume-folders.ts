@@ -7,7 +7,7 @@ export const volumeFoldersPath = '/stats/volumes';
 /**
  * - `current`: the folder that pods mount, named after its PersistentVolume.
  * - `incoming`: an incomplete copy, which a move fills.
- * - `old`: the data that a move has left behind.
+ * - `old`: the data that a move has left behind, or that a restore has replaced.
  */
 export type VolumeFolderRole = 'current' | 'incoming' | 'old';
 
@@ -20,6 +20,8 @@ export interface VolumeFolder {
   readonly role: VolumeFolderRole;
   /** Whether the folder is recorded, but does not exist. */
   readonly isMissing: boolean;
+  /** The time at which the folder came to this node. Kubelets before 0.5.0 do not report it. */
+  readonly arrivalTime?: string | undefined;
   /** Undefined until the folder has been measured. */
   readonly usedBytes?: number | undefined;
   /** The time at which the files were counted. Without it, `usedBytes` is that of the volume's whole file system. */
@@ -32,9 +34,12 @@ export interface VolumeFolder {
   readonly freeBytes?: number | undefined;
 }
 
-/** Parses the names `pvc-UID`, `pvc-UID.incoming` and `pvc-UID.old-TIME`. Returns undefined for all others. */
+/**
+ * Parses the names `pvc-UID`, `pvc-UID.incoming`, `pvc-UID.old-TIME` and `pvc-UID.before-restore-TIME`. Returns undefined
+ * for all others.
+ */
 export function parseVolumeFolderName(name: string): Pick<VolumeFolder, 'volume' | 'role'> | undefined {
-  const [, volume, suffix] = /^(pvc-[0-9a-f-]{36})(\.incoming|\.old-\d+)?$/.exec(name) ?? [];
+  const [, volume, suffix] = /^(pvc-[0-9a-f-]{36})(\.incoming|\.(?:old|before-restore)-\d+)?$/.exec(name) ?? [];
   if (volume === undefined) return undefined;
   if (suffix === undefined) return { volume, role: 'current' };
   return { volume, role: suffix === '.incoming' ? 'incoming' : 'old' };

@@ -1,4 +1,6 @@
+import type { Secret } from '../types/core/config.ts';
 import type { PersistentVolume } from '../types/core/persistent-volume.ts';
+import type { Pod } from '../types/core/pod.ts';
 
 /**
  * Constants of `wherry volume move`. The command records each step in the PersistentVolume, and gives tasks to the two
@@ -9,6 +11,8 @@ export const volumeMove = {
   annotation: 'local-path.wherry.io/move',
   /** Annotation of a PersistentVolume: the nodes that may have outdated data at its path, separated by commas. */
   staleNodesAnnotation: 'local-path.wherry.io/stale-on',
+  /** Annotation of a PersistentVolume: the node that it has left without a copy of its data, as in a restore. */
+  uncopiedNodeAnnotation: 'local-path.wherry.io/not-copied-from',
   /** Annotation of a replacement record: the PersistentVolume to create, as JSON. */
   replacementAnnotation: 'local-path.wherry.io/replacement',
   /** The protocol to which the connection of a task is upgraded. */
@@ -33,6 +37,8 @@ export interface VolumeMove {
   readonly to: string;
   /** Whether the data comes from a backup, because the source is lost. */
   readonly isRestore: boolean;
+  /** The name of a folder on the target that becomes the volume. Nothing is copied then. */
+  readonly existingFolder?: string | undefined;
   /** The policy that the volume gets back. During the move it has `Retain`. */
   readonly reclaimPolicy: string;
   /** The SHA-256 of the secret of the latest run of the command. Earlier runs can do nothing more. */
@@ -41,6 +47,7 @@ export interface VolumeMove {
 
 export type VolumeTask =
   | 'prepare'
+  | 'prepare-pod'
   | 'send'
   | 'release'
   | 'receive'
@@ -49,6 +56,12 @@ export type VolumeTask =
   | 'keep-copy'
   | 'clean-up'
   | 'remove';
+
+/** The input of the task `prepare-pod`. The target may not read these objects, because the pod is not on it yet. */
+export interface PodToPrepare {
+  readonly pod: Pod;
+  readonly pullSecrets: readonly Secret[];
+}
 
 export interface VolumeTaskProgress {
   readonly activity: 'copying' | 'verifying';

@@ -12,6 +12,8 @@ export interface NodeFolder extends VolumeFolder {
 
 export interface NodeFolders {
   readonly folders: NodeFolder[];
+  /** The nodes that have reported all their folders. */
+  readonly read: string[];
   /** The nodes whose folders are unknown. */
   readonly unread: { readonly node: string; readonly reason: string }[];
 }
@@ -35,10 +37,14 @@ export async function readNodeFolders(nodes: readonly Node[], get: Get): Promise
     for (const [index, node] of waiting) results[index] = { node: node.metadata.name, answer: await ask(node, get) };
   };
   await Promise.all(Array.from({ length: maxNodesAtOnce }, work));
-  const found: NodeFolders = { folders: [], unread: [] };
+  const found: NodeFolders = { folders: [], read: [], unread: [] };
   for (const { node, answer } of results) {
-    if (typeof answer === 'string') found.unread.push({ node, reason: answer });
-    else for (const folder of answer) found.folders.push({ ...folder, node });
+    if (typeof answer === 'string') {
+      found.unread.push({ node, reason: answer });
+      continue;
+    }
+    found.read.push(node);
+    for (const folder of answer) found.folders.push({ ...folder, node });
   }
   return found;
 }
@@ -96,13 +102,14 @@ function isFolder(value: Partial<Record<keyof VolumeFolder, unknown>> | null): b
     path,
     role,
     countTime = '',
+    arrivalTime = '',
     usedBytes,
     freeBytes,
     capacityBytes,
     availableBytes,
   } = value ?? {};
   return (
-    [volume, claim, path, role, countTime].every((text) => typeof text === 'string') &&
+    [volume, claim, path, role, countTime, arrivalTime].every((text) => typeof text === 'string') &&
     [usedBytes, freeBytes, capacityBytes, availableBytes].every((size = 0) => Number.isFinite(size))
   );
 }

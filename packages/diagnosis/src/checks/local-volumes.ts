@@ -10,11 +10,13 @@ import {
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, refOf, type Explanation, type Fault } from '../finding.ts';
+import { laterPodsOf, type Workload } from '../later-pods.ts';
 import { commandOn, irreversible, note } from '../repairs/commands.ts';
 import { localClaimOf, localClaimsOf, volumeCommand, type LocalClaim } from '../repairs/local-volumes.ts';
 import { listNames } from '../wording.ts';
 import { isNodeLost, releaseVolumesCommands } from './nodes.ts';
-import { findTargetNode } from './volume-placement.ts';
+import { describeBackup, explainVolumeData, oldFolderCommands } from './volume-data.ts';
+import { explainVolumeNode, findTargetNode } from './volume-placement.ts';
 
 /** Claims that one command repairs, and the pods that need them. */
 interface Group {
@@ -22,16 +24,26 @@ interface Group {
   readonly pods: Pod[];
 }
 
-/** Reports the local-path volumes that no pod can use, because their node is lost or their move is unfinished. */
+const workloadKinds = ['CronJob', 'Deployment', 'Job', 'ReplicaSet', 'ReplicationController', 'StatefulSet'] as const;
+
+/** Reports the local-path volumes whose node is lost, whose data is elsewhere, or whose move is unfinished. */
 export function* checkLocalVolumes(view: ClusterView): Iterable<Fault> {
   if (view.snapshot.volumes === undefined) return;
-  for (const group of findGroups(view)) {
+  const laterPods = laterPodsOf({
+    workloads: workloadKinds.flatMap((kind): readonly Workload[] => view.list(kind)),
+    pods: view.list('Pod'),
+    claims: view.list('PersistentVolumeClaim'),
+  });
+  for (const group of findGroups(view, laterPods)) {
     const [first, ...others] = group.claims;
     const move = blockingMoveOf(first);
-    const explanation = move ? explainMove(view, group, move) : explainLoss(view, group);
-    const affects = [...others.map(({ claim }) => claim), ...group.pods].map(refOf);
+    const explanation =
+      explainVolumeData(view, first) ?? (move ? explainMove(view, group, move) : explainLoss(view, group));
+    const users = group.pods.map((pod) => (laterPods.includes(pod) ? view.topOf(pod) : pod));
+    const affects = [...others.map(({ claim }) => claim), ...users].map(refOf);
     yield faultOf(first.claim, { ...explanation, part: first.claim.metadata.name, affects });
   }
+  yield* laterPods.flatMap((pod) => checkSameNode(view, pod) ?? []);
 }
 
 /** Whether `checkLocalVolumes` explains why a pod has no node. */
@@ -39,16 +51,16 @@ export function waitsForLocalVolume(view: ClusterView, pod: Pod): boolean {
   return localClaimsOf(view, pod).some((local) => isUnavailable(view, local));
 }
 
-function findGroups(view: ClusterView): Set<Group> {
+function findGroups(view: ClusterView, laterPods: readonly Pod[]): Set<Group> {
   const groups = new Map<object, Group>();
   const add = (claims: readonly LocalClaim[]): void => {
     const added = claims.filter((local) => !groups.has(local.claim) && isUnavailable(view, local));
-    for (const alike of Map.groupBy(added, repairKeyOf).values()) {
+    for (const alike of Map.groupBy(added, (local) => repairKeyOf(view, local)).values()) {
       const group: Group = { claims: alike as [LocalClaim, ...LocalClaim[]], pods: [] };
       for (const { claim } of alike) groups.set(claim, group);
     }
   };
-  for (const pod of view.list('Pod').filter((one) => !isPodTerminal(one))) {
+  for (const pod of [...view.list('Pod').filter((one) => !isPodTerminal(one)), ...laterPods]) {
     const claims = localClaimsOf(view, pod);
     add(claims);
     for (const { claim } of claims) groups.get(claim)?.pods.push(pod);
@@ -58,14 +70,26 @@ function findGroups(view: ClusterView): Set<Group> {
   return new Set(groups.values());
 }
 
-function repairKeyOf(local: LocalClaim): string {
+/** Reports a workload whose next pod will find its volumes on different nodes. */
+function checkSameNode(view: ClusterView, pod: Pod): Fault | undefined {
+  const claims = localClaimsOf(view, pod);
+  if (new Set(claims.map(({ nodeName }) => nodeName)).size < 2 || waitsForLocalVolume(view, pod)) return undefined;
+  const workload = view.topOf(pod);
+  const fault = explainVolumeNode(view, pod, '');
+  return fault && { ...fault, object: refOf(workload) };
+}
+
+function repairKeyOf(view: ClusterView, local: LocalClaim): string {
+  if (explainVolumeData(view, local) !== undefined) return local.volume.metadata.name;
   const move = blockingMoveOf(local);
   return move ? `${move.from} ${move.to} ${move.isRestore}` : `${local.nodeName} ${lastBackupOf(local.volume)?.file}`;
 }
 
 function isUnavailable(view: ClusterView, local: LocalClaim): boolean {
   if (local.claim.metadata.deletionTimestamp !== undefined) return false;
-  return blockingMoveOf(local) !== undefined || isLost(view, local.nodeName);
+  return (
+    blockingMoveOf(local) !== undefined || isLost(view, local.nodeName) || explainVolumeData(view, local) !== undefined
+  );
 }
 
 function blockingMoveOf({ volume, isBeingReplaced }: LocalClaim): VolumeMove | undefined {
@@ -100,6 +124,7 @@ function explainLoss(view: ClusterView, { claims, pods: [pod] }: Group): Explana
       : `Restore a copy of the backup. Its data is ${humanDuration(Math.max(...agesMs))} old, and later changes are lost:`;
   const target = pod && findTargetNode(view, pod, [nodeName]);
   steps.push(note(advice), volumeCommand('restore', claims, '--from', 'FILE', '--to', target ?? 'NODE'));
+  steps.push(...claims.flatMap((local) => oldFolderCommands(view, local)));
   if (pod === undefined)
     steps.push(irreversible('If you no longer need the data, delete the claim.', commandOn('delete', claim)));
   return {
@@ -117,13 +142,6 @@ function endMovesCommands(claims: readonly LocalClaim[], nodeName: string): stri
   if (atStep.copying) commands.push(volumeCommand('move', atStep.copying, '--cancel'));
   if (atStep.finishing) commands.push(volumeCommand('move', atStep.finishing, '--to', nodeName));
   return commands.length === 0 ? [] : [note('End the unfinished move first:'), ...commands];
-}
-
-function describeBackup(view: ClusterView, { claim, volume }: LocalClaim): string {
-  const backup = lastBackupOf(volume);
-  if (backup === undefined) return `No backup of ${claim.metadata.name} is known.`;
-  const age = humanDuration(view.ageMs(backup.time));
-  return `The latest backup of ${claim.metadata.name} is ${age} old. The node ${backup.node} saved it as ${backup.file}.`;
 }
 
 function describeOldFolders({ claim, volume }: LocalClaim): string[] {

@@ -22,11 +22,13 @@ export function* checkVolumeUsage(view: ClusterView): Iterable<Fault> {
   }
 }
 
-/** Returns the nodes that can measure the claims of a snapshot. */
+/** Returns the nodes that can have data of the claims of a snapshot. */
 export function nodesWithClaims(view: ClusterView, volumes: readonly PersistentVolume[]): Node[] {
   const users = view.list('Pod').filter((pod) => isPodActive(pod) && claimKeysOfPod(pod).length > 0);
   const claimed = volumes.filter((volume) => claimOf(view, volume) !== undefined);
-  const names = new Set([...users.map(({ spec }) => spec.nodeName), ...claimed.map(localPathNodeOf)]);
+  // After a restore of the store, any node can have the data of a local-path volume.
+  if (claimed.some(localPathNodeOf)) return [...view.list('Node')];
+  const names = new Set(users.map(({ spec }) => spec.nodeName));
   return view.list('Node').filter(({ metadata }) => names.has(metadata.name));
 }
 

@@ -38,7 +38,11 @@ export function localClaimsOf(view: ClusterView, pod: Pod): LocalClaim[] {
 }
 
 /** Formats a command for claims of one namespace. */
-export function volumeCommand(verb: 'move' | 'restore', claims: readonly LocalClaim[], ...flags: string[]): string {
+export function volumeCommand(
+  verb: 'move' | 'prune' | 'restore',
+  claims: readonly LocalClaim[],
+  ...flags: string[]
+): string {
   const names = claims.map(({ claim }) => claim.metadata.name);
   const words = ['wherry', 'volume', verb, ...names, '-n', claims[0]?.claim.metadata.namespace ?? '', ...flags];
   return words.map((word) => shellWord(word)).join(' ');

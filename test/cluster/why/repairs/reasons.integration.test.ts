@@ -22,6 +22,9 @@ const repairTests: Record<Reason, string> = {
   VolumeAlmostFull: '../real/volume-usage.test.ts',
   VolumeOnLostNode: '../../../hosts/moves/moves.test.ts',
   VolumeMoveUnfinished: '../../../hosts/moves/moves.test.ts',
+  VolumeDataElsewhere: '../../../hosts/moves/pairs.test.ts',
+  VolumeDataDiverged: '../../../hosts/moves/pairs.test.ts',
+  VolumeDataMissing: '../../../hosts/moves/pairs.test.ts',
   EarlierFailure: 'has no repair',
   NotReadyYet: 'has no repair',
 };

@@ -1,12 +1,12 @@
 import { realpath } from 'node:fs/promises';
 import { type Duplex, PassThrough, type Readable, Writable } from 'node:stream';
 import { callbackify } from 'node:util';
+import { together } from '@wherry/basics';
 import { Channel, writeIfOpen } from './channel.ts';
 import { checkFreeSpace } from './free-space.ts';
 import { readRecords, runGroup, type Tolerance } from './process-group.ts';
 import { changesOfHardLinks, changesOfPod, withNode } from './rsync-errors.ts';
 import type { Survey } from './survey.ts';
-import { together } from './together.ts';
 
 export interface Target {
   readonly path: string;

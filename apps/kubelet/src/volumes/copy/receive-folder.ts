@@ -1,5 +1,5 @@
 import { open, unlink } from 'node:fs/promises';
-import { readStream } from '@wherry/basics';
+import { readStream, together } from '@wherry/basics';
 import { createMark, timeOfMark } from './change-mark.ts';
 import { Channel } from './channel.ts';
 import { checkFreeSpace, roomIn } from './free-space.ts';
@@ -14,7 +14,6 @@ import {
   type Survey,
   surveyFolder,
 } from './survey.ts';
-import { together } from './together.ts';
 import { readMarks, type VerifiedMarks, writeMarks } from './verified-marks.ts';
 
 export interface ReceiveOptions extends Target {

@@ -1,7 +1,7 @@
-import { realpath, stat } from 'node:fs/promises';
+import { mkdtemp, realpath, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Duplex, PassThrough, type Readable } from 'node:stream';
-import { writeFileAtomically } from '@wherry/basics';
+import { together } from '@wherry/basics';
 import { ignoreMissing } from '../../files.ts';
 import { createMark, timeOfMark } from './change-mark.ts';
 import { Channel, writeIfOpen } from './channel.ts';
@@ -9,12 +9,9 @@ import { flushFileSystem, runGroup } from './process-group.ts';
 import { changesOfHardLinks, lacksCause } from './rsync-errors.ts';
 import type { Entry } from './scan-folder.ts';
 import { type SourceSurvey, surveyFolder } from './survey.ts';
-import { together } from './together.ts';
 
 export interface SendOptions {
   readonly path: string;
-  /** A private folder for this move. */
-  readonly workDir: string;
   /** The text that `receiveFolder()` passed to `connect`. It is not trusted. */
   readonly request: string;
   readonly stream: Duplex;
@@ -113,8 +110,12 @@ async function runDaemon(
   fromTarget: Readable,
   isFinal: boolean,
 ): Promise<void> {
-  const file = join(options.workDir, 'rsyncd.conf');
-  await writeFileAtomically(file, daemonConfiguration);
+  // The file is in memory, because the disk of the source may be full.
+  const folder = await mkdtemp('/dev/shm/wherry-move-');
+  await using cleanUp = new AsyncDisposableStack();
+  cleanUp.defer(() => rm(folder, { recursive: true, force: true }));
+  const file = join(folder, 'rsyncd.conf');
+  await writeFile(file, daemonConfiguration);
   await runGroup('rsync', ['--server', '--daemon', `--config=${file}`, '.'], {
     signal: options.signal,
     env: { VOLUME: await realpath(options.path) },

@@ -1,16 +1,19 @@
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import {
   localPath,
   volumeAnnotations,
   volumeRecordsFolder,
   type PersistentVolume,
+  type VolumeFolder,
   type VolumeRecord,
 } from '@wherry/api';
 import { isTemporaryName, writeFileAtomically } from '@wherry/basics';
 import { readFileIfPresent } from '@wherry/pki/files';
 import { ignoreMissing } from '../../files.ts';
 import type { Logger } from '../../logger.ts';
+
+export type RecordedFolder = VolumeRecord & Pick<VolumeFolder, 'arrivalTime'>;
 
 /**
  * Records in a file which claim each PersistentVolume on this host belongs to. `wherry reset` reads these files before
@@ -38,15 +41,22 @@ export class VolumeRecords {
     return this.#write(basename(path), { path: resolve(path), claim });
   }
 
+  /** Gives a record to the new path of its folder. This is not atomic, but works on a full disk. */
+  async reuse(name: string, record: VolumeRecord): Promise<void> {
+    await writeFile(this.#file(name), `${JSON.stringify(record)}\n`, { flag: 'r+', flush: true });
+    await rename(this.#file(name), this.#file(basename(record.path)));
+  }
+
   /** Returns the records in the order of their names. A damaged record is left out until write() replaces it. */
-  async list(log?: Logger): Promise<VolumeRecord[]> {
+  async list(log?: Logger): Promise<RecordedFolder[]> {
     const names = (await readdir(join(this.#rootDir, volumeRecordsFolder)).catch(ignoreMissing)) ?? [];
-    const records: VolumeRecord[] = [];
+    const records: RecordedFolder[] = [];
     for (const name of names.filter((candidate) => !isTemporaryName(candidate)).sort()) {
       const text = await readFileIfPresent(this.#file(name));
       if (text === undefined) continue;
+      const arrivalTime = (await stat(this.#file(name)).catch(ignoreMissing))?.mtime.toISOString();
       try {
-        records.push(parseRecord(text));
+        records.push({ ...parseRecord(text), arrivalTime });
       } catch (err) {
         log?.warn({ path: this.#file(name), err }, 'damaged volume record ignored');
       }

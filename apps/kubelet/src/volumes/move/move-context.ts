@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { PersistentVolume, VolumeMove, VolumeTaskProgress } from '@wherry/api';
+import type { PersistentVolume, PodToPrepare, VolumeMove, VolumeTaskProgress } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import type { Logger } from '../../logger.ts';
 
@@ -10,6 +10,8 @@ export interface MoverOptions {
   readonly rootDir: string;
   /** Returns the free bytes below which pods are evicted, from the size of the kubelet's disk. */
   evictionBytes(capacityBytes: number): number;
+  /** Pulls the images of a pod that will follow its volume. Rejects if the pod could not start on this node. */
+  preparePod(input: PodToPrepare, signal: AbortSignal): Promise<void>;
 }
 
 /** The connection on which a task was requested. */

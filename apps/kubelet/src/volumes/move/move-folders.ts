@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import { mkdir, rename, rm } from 'node:fs/promises';
+import { mkdir, rename } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { staleNodesOf, type PersistentVolume } from '@wherry/api';
+import { parseVolumeFolderName, staleNodesOf, type PersistentVolume, type VolumeRecord } from '@wherry/api';
 import { flushFolder, runProgram } from '@wherry/basics';
 import { isMounted, mountsBelow } from '../disk/mounts.ts';
 import { applySizeLimit, removeSizeLimit } from '../disk/size-limit.ts';
@@ -20,8 +20,6 @@ export class MoveFolders {
   /** On the target, the private folder around `copy`. */
   readonly incoming: string;
   readonly copy: string;
-  /** On the source, a folder for the checksums of the files. */
-  readonly outgoing: string;
   readonly #volume: PersistentVolume;
   readonly #options: MoverOptions;
   readonly #records: VolumeRecords;
@@ -33,7 +31,6 @@ export class MoveFolders {
     this.current = path;
     this.incoming = `${path}.incoming`;
     this.copy = join(this.incoming, 'data');
-    this.outgoing = join(options.rootDir, 'volume-moves', volume.metadata.name);
     this.#volume = volume;
     this.#options = options;
     this.#records = new VolumeRecords(options.rootDir);
@@ -57,19 +54,22 @@ export class MoveFolders {
     if (existsSync(this.copy)) return this.#renameToOld(this.copy);
   }
 
-  /** Gives the verified copy the volume's path. */
-  async activate(): Promise<void> {
-    const hasCopy = existsSync(this.copy);
-    if (!hasCopy && !existsSync(this.current)) throw new Error(`the verified copy ${this.copy} is gone`);
+  /** Gives the volume's path to the verified copy, or to the folder of the volume that has the name `existing`. */
+  async activate(existing?: string): Promise<void> {
+    if (existing !== undefined && parseVolumeFolderName(existing)?.volume !== this.#volume.metadata.name)
+      throw new Error(`${existing} is not a folder of this volume`);
+    const source = existing === undefined ? this.copy : join(dirname(this.current), existing);
+    const hasSource = existsSync(source);
+    if (!hasSource && !existsSync(this.current)) throw new Error(`the copy ${source} is gone`);
     await this.#record(this.current);
-    if (hasCopy) await rename(this.copy, this.current);
+    if (hasSource) await rename(source, this.current);
     await flushFolder(dirname(this.current));
+    if (existing !== undefined && source !== this.current) await this.#records.remove(existing);
     await this.discardCopy();
   }
 
   /** Removes the temporary files of a move, and sets outdated data aside. Returns the new path of that data. */
   async cleanUp(): Promise<string | void> {
-    await rm(this.outgoing, { recursive: true, force: true });
     await this.discardCopy();
     if (staleNodesOf(this.#volume).includes(this.#options.nodeName)) return this.#setAside();
   }
@@ -86,16 +86,28 @@ export class MoveFolders {
   async #renameToOld(path: string): Promise<string> {
     if (await isMounted(path)) throw new Error(`${path} is a mount point; unmount it`);
     const old = `${this.current}.old-${Date.now()}`;
-    await this.#record(old);
+    const isDiskFull = await this.#record(old).then(
+      () => false,
+      (error: NodeJS.ErrnoException) => {
+        if (path !== this.current || !['ENOSPC', 'EDQUOT'].includes(error.code ?? '')) throw error;
+        return true;
+      },
+    );
     await rename(path, old);
+    // A full disk is a common reason for a move, and only the removal of this folder makes room.
+    if (isDiskFull) await this.#records.reuse(basename(path), this.#recordOf(old));
     await flushFolder(dirname(old));
     this.#options.log.info({ path: old }, 'outdated volume folder set aside');
     return old;
   }
 
   #record(path: string): Promise<void> {
+    return this.#records.writeFolder(this.#recordOf(path));
+  }
+
+  #recordOf(path: string): VolumeRecord {
     const { namespace = '', name = '' } = this.#volume.spec.claimRef ?? {};
-    return this.#records.writeFolder({ path, claim: `${namespace}/${name}` });
+    return { path, claim: `${namespace}/${name}` };
   }
 }
 

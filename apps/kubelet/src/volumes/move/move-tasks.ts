@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto';
 import { mkdir, realpath, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { addAbortSignal, type Duplex } from 'node:stream';
-import { localPath, volumeMove, volumeTaskPath } from '@wherry/api';
+import { json } from 'node:stream/consumers';
+import { localPath, volumeMove, volumeTaskPath, type PodToPrepare } from '@wherry/api';
 import { isMountedAnywhere, leavingFreeSpace, minFreeBytes, poll, runProgram } from '@wherry/basics';
 import { unpackVolume } from '@wherry/basics/volume-tar';
 import { receiveFolder } from '../copy/receive-folder.ts';
@@ -15,14 +16,16 @@ import type { TaskContext } from './move-context.ts';
 import { diskTimeoutMs, MoveFolders } from './move-folders.ts';
 
 const releaseTimeoutMs = 60_000;
+const maxPodBytes = 8 * 1024 * 1024;
 
 export const moveTasks = {
   prepare,
+  'prepare-pod': preparePod,
   send,
   release,
   receive,
   unpack,
-  activate: (context: TaskContext) => new MoveFolders(context.volume, context).activate(),
+  activate: (context: TaskContext) => new MoveFolders(context.volume, context).activate(context.move.existingFolder),
   'keep-copy': (context: TaskContext) => new MoveFolders(context.volume, context).keepCopy(),
   'clean-up': (context: TaskContext) => new MoveFolders(context.volume, context).cleanUp(),
 };
@@ -39,12 +42,18 @@ async function prepare(context: TaskContext): Promise<void> {
     throw new Error(`${current} is a mount point, and only a plain folder can move`);
 }
 
+/** On the target, gets ready for a pod that the command sends. */
+async function preparePod(context: TaskContext): Promise<void> {
+  if (!(Number(context.query.get('size')) <= maxPodBytes))
+    throw new Error('the pod and its pull secrets are too large');
+  await context.preparePod((await json(readArchive(context))) as PodToPrepare, context.signal);
+}
+
 /** On the source, serves one request of the target. */
 async function send(context: TaskContext): Promise<void> {
-  const { volume, move, stream, query, signal } = context;
-  const folders = new MoveFolders(volume, context);
-  const workDir = await makeWorkDir(folders.outgoing, move.id);
-  await sendFolder({ path: folders.current, workDir, request: query.get('request') ?? '', stream, signal });
+  const { volume, stream, query, signal } = context;
+  const { current } = new MoveFolders(volume, context);
+  await sendFolder({ path: current, request: query.get('request') ?? '', stream, signal });
 }
 
 /** On the source, waits until no container has the volume. A pod that was deleted by force outlives its object. */

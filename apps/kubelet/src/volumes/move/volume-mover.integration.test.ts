@@ -1,13 +1,13 @@
 import { hash, randomUUID } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { persistentVolumes, volumeMove } from '@wherry/api';
+import { persistentVolumes, volumeMove, volumeRecordsFolder } from '@wherry/api';
 import { packVolume } from '@wherry/basics/volume-tar';
 import { createLogger } from '@wherry/daemon';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { VolumeMover } from './volume-mover.ts';
 
 const log = createLogger('test-moves');
@@ -26,7 +26,14 @@ afterAll(() => cluster.close());
 beforeEach(async () => {
   dir = mkdtempSync(`${tmpdir()}/moves-`);
   name = `pvc-${randomUUID()}`;
-  mover = new VolumeMover({ client: cluster.client, log, nodeName: 'b', rootDir: dir, evictionBytes: () => 0 });
+  mover = new VolumeMover({
+    client: cluster.client,
+    log,
+    nodeName: 'b',
+    rootDir: dir,
+    evictionBytes: () => 0,
+    preparePod: vi.fn(),
+  });
   writeFileSync(`${dir}/file`, 'saved');
   archive = await buffer(packVolume(dir, (problem) => expect.fail(problem)));
   await cluster.client.resource(persistentVolumes).create({
@@ -41,8 +48,8 @@ const folders = () => readdirSync(`${dir}/disk`);
 const annotate = (annotations: object) =>
   cluster.client.resource(persistentVolumes).patch(name, { metadata: { annotations } }, { type: 'merge' });
 
-function record(step: string, secret = 'first') {
-  const move = { version: 1, id: '1', step, from: 'a', to: 'b', secretHash: hash('sha256', secret) };
+function record(step: string, secret = 'first', existingFolder?: string) {
+  const move = { version: 1, id: '1', step, from: 'a', to: 'b', existingFolder, secretHash: hash('sha256', secret) };
   return annotate({ [volumeMove.annotation]: JSON.stringify(move) });
 }
 
@@ -74,6 +81,10 @@ test('data gets the path of the volume at the switch, loses it when it is outdat
   expect(folders()).toEqual([name]);
   await expect(run('remove')).rejects.toThrow('is not a folder that a move has left');
   await annotate({ [volumeMove.staleNodesAnnotation]: 'b' });
+  // The folder is newer than the PersistentVolume, as after a restore of the store.
+  await mover.setStaleFoldersAside(signal);
+  expect(folders()).toEqual([name]);
+  utimesSync(`${dir}/${volumeRecordsFolder}/${name}`, 0, 0);
   await mover.setStaleFoldersAside(signal);
   expect(readFileSync(`${dir}/disk/${folders()[0]}/file`, 'utf8')).toBe('saved');
   await run('remove', { folder: folders()[0] });
@@ -113,4 +124,28 @@ test('a later run ends the task of a command that has fallen silent', async () =
   await run('unpack', { secret: 'second' });
   expect(await first).toMatchObject({ name: 'AbortError' });
   expect(readdirSync(`${dir}/disk/${name}.incoming/data`)).toEqual(['file']);
+});
+
+test('the data that a restore of version 0.4.0 has replaced is found, and can be removed', async () => {
+  await run('unpack');
+  await record('switching');
+  await run('activate');
+  mkdirSync(`${dir}/disk/${name}.before-restore-1`);
+  await mover.setStaleFoldersAside(signal);
+  await run('remove', { folder: `${name}.before-restore-1` });
+  expect(folders()).toEqual([name]);
+});
+
+test('an old folder of the volume can become the volume, and no other folder can', async () => {
+  await run('unpack');
+  await run('keep-copy');
+  for (const other of ['..', `pvc-${randomUUID()}`]) {
+    await record('switching', 'first', other);
+    await expect(run('activate')).rejects.toThrow('is not a folder of this volume');
+  }
+  await record('switching', 'first', folders().at(-1));
+  await run('activate');
+  await run('activate');
+  expect(readFileSync(`${dir}/disk/${name}/file`, 'utf8')).toBe('saved');
+  expect(readdirSync(`${dir}/${volumeRecordsFolder}`)).toEqual([name]);
 });

@@ -1,17 +1,19 @@
 import { hash } from 'node:crypto';
-import { basename } from 'node:path';
+import { readdir } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import {
   parseVolumeFolderName,
   persistentVolumes,
-  staleNodesOf,
   volumeMoveOf,
   type PersistentVolume,
   type VolumeMove,
   type VolumeMoveStep,
   type VolumeTask,
 } from '@wherry/api';
+import { isStaleFolder } from '@wherry/api/volume-copies';
 import { isForbidden, isNotFound } from '@wherry/apimachinery';
 import { poll, retry } from '@wherry/basics';
+import { ignoreMissing } from '../../files.ts';
 import { VolumeRecords } from '../disk/volume-records.ts';
 import { LatestRun } from './latest-run.ts';
 import type { MoverOptions, TaskCall } from './move-context.ts';
@@ -26,7 +28,7 @@ type MoveTask = Exclude<VolumeTask, 'remove'>;
 
 /** The tasks that each step allows on the source and on the target. */
 const allowedTasks: Record<VolumeMoveStep, Record<'from' | 'to', readonly MoveTask[]>> = {
-  copying: { from: ['prepare', 'send', 'clean-up'], to: ['receive', 'unpack', 'keep-copy', 'clean-up'] },
+  copying: { from: ['prepare', 'send', 'clean-up'], to: ['prepare-pod', 'receive', 'unpack', 'keep-copy', 'clean-up'] },
   stopping: { from: ['release', 'send'], to: ['receive'] },
   switching: { from: [], to: ['activate'] },
   finishing: { from: ['clean-up'], to: [] },
@@ -66,10 +68,12 @@ export class VolumeMover {
   async setStaleFoldersAside(signal: AbortSignal): Promise<void> {
     const checkAll = async (): Promise<void> => {
       const errors: unknown[] = [];
-      for (const { path } of await this.#records.list()) {
+      for (const { path, arrivalTime } of await this.#records.list()) {
         const folder = parseVolumeFolderName(basename(path));
-        if (folder?.role === 'current') await this.#setAsideIfStale(folder.volume).catch((error) => errors.push(error));
+        if (folder?.role !== 'current') continue;
+        await this.#setAsideIfStale(folder.volume, arrivalTime).catch((error) => errors.push(error));
       }
+      await this.#recordOldFolders();
       if (errors.length > 0) throw errors[0];
     };
     await retry(checkAll, { timeoutMs: 600_000, intervalMs: 30_000, signal }).catch((err: unknown) => {
@@ -77,11 +81,27 @@ export class VolumeMover {
     });
   }
 
-  /** Returns the new path of the folder. */
-  async #setAsideIfStale(name: string): Promise<string | void> {
+  /** Restores before version 0.5.0 have not recorded the data that they replaced. */
+  async #recordOldFolders(): Promise<void> {
+    for (const [parent, records] of Map.groupBy(await this.#records.list(), ({ path }) => dirname(path))) {
+      const claims = new Map(records.map(({ path, claim }) => [parseVolumeFolderName(basename(path))?.volume, claim]));
+      for (const name of (await readdir(parent).catch(ignoreMissing)) ?? []) {
+        const folder = parseVolumeFolderName(name);
+        const claim = folder?.role === 'old' ? claims.get(folder.volume) : undefined;
+        if (claim === undefined || (await this.#records.has(name))) continue;
+        await this.#records.writeFolder({ path: join(parent, name), claim });
+      }
+    }
+  }
+
+  /** Returns the new path of the folder. With `arrivalTime`, a folder stays that is newer than the store. */
+  async #setAsideIfStale(name: string, arrivalTime?: string): Promise<string | void> {
     const readIfStale = async (): Promise<PersistentVolume | undefined> => {
       const volume = await this.#read(name);
-      return volume && staleNodesOf(volume).includes(this.#options.nodeName) ? volume : undefined;
+      const node = this.#options.nodeName;
+      const move = volume && volumeMoveOf(volume);
+      if (move?.to === node && move.existingFolder !== undefined) return undefined;
+      return volume && isStaleFolder(volume, { node, arrivalTime }) ? volume : undefined;
     };
     if ((await readIfStale()) === undefined) return;
     return this.#runs.run(name, Symbol(), async () => {
@@ -91,8 +111,7 @@ export class VolumeMover {
   }
 
   async #check(name: string, task: MoveTask, secret: string): Promise<{ volume: PersistentVolume; move: VolumeMove }> {
-    // The authorizer may learn of a new move a little later than the command.
-    const volume = await poll(() => this.#read(name), { timeoutMs: 5_000, intervalMs: 250 });
+    const volume = await this.#readWhenAllowed(name);
     const move = volume && volumeMoveOf(volume);
     if (volume === undefined || move === undefined) throw new TaskRefusedError(`the volume ${name} is not being moved`);
     if (hash('sha256', secret) !== move.secretHash)
@@ -110,6 +129,7 @@ export class VolumeMover {
     const refusal = new TaskRefusedError(`${name} is not a folder that a move has left on this node`);
     if (record === undefined || folder === undefined) throw refusal;
     if (folder.role !== 'incoming') {
+      if (folder.role === 'current') await this.#readWhenAllowed(folder.volume);
       const old = folder.role === 'old' ? record.path : await this.#setAsideIfStale(folder.volume);
       if (!old) throw refusal;
       return removeFolder(old, this.#records);
@@ -124,6 +144,11 @@ export class VolumeMover {
       await checkUnused();
       await removeFolder(record.path, this.#records);
     });
+  }
+
+  /** The authorizer may learn of a change of the volume a little later than the command. */
+  #readWhenAllowed(name: string): Promise<PersistentVolume | undefined> {
+    return poll(() => this.#read(name), { timeoutMs: 5_000, intervalMs: 250 });
   }
 
   /** Returns undefined for a volume that is gone, or that does not concern this node. */

@@ -21,6 +21,7 @@ import { type BackupHealth, checkBackups } from './check-backups.ts';
 import { checkDaemons, type DaemonHealth } from './check-daemons.ts';
 import { checkLeaders, checkNodes, type LeaderHealth, type NodeHealth } from './check-leaders-and-nodes.ts';
 import { checkMembership } from './check-membership.ts';
+import { checkVolumeBackups } from './check-volume-backups.ts';
 import { explainOutage } from './explain-outage.ts';
 
 /** Results for one part of the cluster, or the reason why there are none. */
@@ -78,6 +79,7 @@ export async function clusterStatus(
   const isServed = apiservers.items?.some(({ ready }) => ready) === true;
   const outage = explainOutage(paths, { isServed, members: store.items, nodes: nodes.items ?? [], survey });
   if (failure !== undefined) checks.items?.push(failure);
+  if (nodes.items !== undefined) checks.items?.push(...(await checkVolumeBackups(client, at)));
   return { at, services: local, apiservers, store, leaders, nodes, backups, checks, outage };
 }
 

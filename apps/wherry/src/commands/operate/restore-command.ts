@@ -7,6 +7,7 @@ import { restoreVolumes } from '../../life-cycle/backups/restore-volumes.ts';
 import { restoreInPlace } from '../../life-cycle/restore/restore-in-place.ts';
 import { restore } from '../../life-cycle/restore/restore.ts';
 import { givenRuntime, liveRestoreFlag, runtimeFlags, requireArguments } from '../flags.ts';
+import { restoredStoreAdvice } from '../volume/volume-advice.ts';
 
 export const restoreCommand: CommandSpec = defineCommand({
   name: 'restore',
@@ -63,12 +64,16 @@ wherry restore --volumes --claim=default/data-db-0 --overwrite ~/wherry.backup`,
     const onlyVolumes = flags.volumes || claim !== undefined;
     if (flags.overwrite && !onlyVolumes) throw new UsageError('--overwrite needs --volumes');
     if (flags['in-place'] && onlyVolumes) throw new UsageError('run --volumes and --in-place one after the other');
-    if (!flags['in-place'] && !onlyVolumes) return out(await withPlainErrors(() => restore(options)));
+    const restoreStore = async (work: () => Promise<string>): Promise<void> => {
+      out(await withPlainErrors(work));
+      out(await restoredStoreAdvice(clusterPaths(options.home)));
+    };
+    if (!flags['in-place'] && !onlyVolumes) return restoreStore(() => restore(options));
     if (options.nodeIp !== undefined || options.runtimeEndpoint !== undefined || options.liveRestore)
       throw new UsageError(
         `${onlyVolumes ? '--volumes' : '--in-place'} keeps the address and the container runtime of this host, so omit their flags`,
       );
-    if (!onlyVolumes) return out(await withPlainErrors(() => restoreInPlace(options.file, options.home)));
+    if (!onlyVolumes) return restoreStore(() => restoreInPlace(options.file, options.home));
     await withPlainErrors(() =>
       restoreVolumes(clusterPaths(options.home), options.file, { claim, overwrite: flags.overwrite }),
     );

@@ -43,7 +43,7 @@ async function moveVolumesAway(
     const to = await chooseTarget(client, cluster, node, plan);
     const volumes = checkPlan(cluster, { ...plan, to });
     if (!isDryRun && volumes.length > 0)
-      await moveVolumes({ ...options, ...plan, to, volumes }).catch((error: unknown) => {
+      await moveVolumes(cluster, { ...options, ...plan, to, volumes }).catch((error: unknown) => {
         options.progress.note(`an evicted pod starts on ${node} again only after: kubectl uncordon ${node}`);
         options.progress.note(
           `to choose the target yourself, use: wherry volume move ${claimArguments(volumes)} --to NODE`,

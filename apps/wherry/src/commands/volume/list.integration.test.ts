@@ -1,4 +1,4 @@
-import { lastBackupAnnotation } from '@wherry/api';
+import { lastBackupAnnotation, volumeMove } from '@wherry/api';
 import { folderOf, startReportedVolumes, type ReportedVolumes } from '@wherry/harness/control-plane/reported-volumes';
 import { eventually } from '@wherry/harness/wait';
 import { beforeEach, expect, test } from 'vitest';
@@ -21,7 +21,7 @@ test('claims of all types are listed, with the folders that no claim uses', asyn
   await cluster.addClaim('media', { nfs: { server: 'nas.example', path: '/media' } });
   await cluster.addClaim('plugin', { csi: { driver: 'disk.example', volumeHandle: '7' } });
   await cluster.addClaim('reused', { hostPath: { path: '/data/before' } });
-  await wherry(`annotate pv db ${lastBackupAnnotation}=${hoursAgo(9)}`);
+  await wherry(`annotate pv db ${lastBackupAnnotation}=${hoursAgo(9)} ${volumeMove.staleNodesAnnotation}=b`);
   await cluster.addNode('a', [
     folderOf('db'),
     folderOf('lost', { isMissing: true, usedBytes: undefined, freeBytes: undefined }),
@@ -49,7 +49,10 @@ test('claims of all types are listed, with the folders that no claim uses', asyn
     'plugin | Bound | b | 1Gi | 512Mi (file system) | 40Gi | <none> | disk.example:7',
     'reused | Bound | - | 1Gi | - | - | <none> | /data/before',
   ]);
-  expect(listed.err).toBe('\nTo delete the old folders for good:\n  wherry volume prune db -n default\n');
+  expect(listed.err).toBe(
+    '\nThe folders of these claims are missing. To find their data:\n  wherry why pvc lost -n default\n' +
+      '\nTo delete the old folders for good:\n  wherry volume prune db -n default\n',
+  );
   expect(linesOf(await wherry('volume list -A')).at(-1)).toBe(
     'shop | gone | Orphaned | a | - | 512Mi | 40Gi | - | /data/gone',
   );

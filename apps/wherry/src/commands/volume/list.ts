@@ -1,9 +1,10 @@
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '@wherry/api';
 import { formatStorage, readNodeFolders } from '@wherry/api/volume-usage';
-import { isDns1123Subdomain, StatusError } from '@wherry/apimachinery';
+import { StatusError } from '@wherry/apimachinery';
 import { humanDuration } from '@wherry/basics';
 import { bool, defineCommand, UsageError, type CommandSpec, type Invocation } from '@wherry/command-line';
 import { outputFlags, printableLine, printTable } from '../output.ts';
+import { listAdvice } from './volume-advice.ts';
 import { volumeRowsOf, type VolumeRow } from './volume-rows.ts';
 
 const nodeTimeoutMs = 10_000;
@@ -38,7 +39,7 @@ wherry volume list -A -o json`,
     const first = namespace === undefined ? 0 : 1;
     const cells = rows.map((row) => cellsOf(row, io.now().getTime()).slice(first));
     printTable(invocation, { columns: columns.slice(first), rows: cells, json: rows });
-    if (flags.output === '') err(formatPruneHint(rows));
+    if (flags.output === '') err(listAdvice(rows));
   },
 });
 
@@ -61,13 +62,13 @@ async function readRows(
   const scope = namespace === undefined ? '' : `namespaces/${encodeURIComponent(namespace)}/`;
   const claims = await list<PersistentVolumeClaim>(`${scope}persistentvolumeclaims`);
   const nodes = (await listIfAllowed<Node>('nodes')) ?? [];
-  const { folders, unread } = await readNodeFolders(nodes, (path) => get(path, nodeTimeoutMs));
+  const disks = await readNodeFolders(nodes, (path) => get(path, nodeTimeoutMs));
   // The volumes are read last, so that the folder of a new volume does not look orphaned.
   const volumes = await listIfAllowed<PersistentVolume>('persistentvolumes');
-  if (volumes === undefined) return volumeRowsOf(claims, [], []);
-  for (const [reason, group] of Map.groupBy(unread, (one) => one.reason))
+  if (volumes === undefined) return volumeRowsOf(claims, [], { folders: [], read: [], unread: [] });
+  for (const [reason, group] of Map.groupBy(disks.unread, (one) => one.reason))
     warn(`the usage on ${group.map(({ node }) => node).join(', ')} is unknown: ${reason}`);
-  return volumeRowsOf(claims, volumes, folders).filter((row) => namespace === undefined || row.namespace === namespace);
+  return volumeRowsOf(claims, volumes, disks).filter((row) => namespace === undefined || row.namespace === namespace);
 }
 
 function cellsOf(row: VolumeRow, nowMs: number): string[] {
@@ -89,12 +90,4 @@ function formatUsed({ usedBytes, countTime, freeBytes }: VolumeRow, nowMs: numbe
 function formatAge(time: string | undefined, nowMs: number): string | undefined {
   const ageMs = nowMs - Date.parse(time ?? '');
   return Number.isNaN(ageMs) ? undefined : `${humanDuration(Math.max(0, ageMs))} ago`;
-}
-
-function formatPruneHint(rows: readonly VolumeRow[]): string {
-  // The names come from files on the nodes, so they could look like options.
-  const isName = (text: string): boolean => isDns1123Subdomain(text).length === 0;
-  const old = rows.filter(({ status, claim, namespace }) => status === 'Old' && isName(claim) && isName(namespace));
-  const commands = new Set(old.map(({ claim, namespace }) => `  wherry volume prune ${claim} -n ${namespace}\n`));
-  return commands.size === 0 ? '' : `\nTo delete the old folders for good:\n${[...commands].join('')}`;
 }

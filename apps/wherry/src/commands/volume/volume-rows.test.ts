@@ -24,7 +24,9 @@ test('while a move replaces a volume, neither folder looks unused, and the recor
   const folder = { volume: 'v', claim: 'shop/db', path: '/v', role: 'current', isMissing: false } as const;
   const folders = ['a', 'b'].map((node) => ({ ...folder, node }));
   const rowsWith = (...volumes: PersistentVolume[]): string[] =>
-    volumeRowsOf([claim], volumes, folders).map(({ node, status }) => `${node} ${status}`);
+    volumeRowsOf([claim], volumes, { folders, read: ['a', 'b'], unread: [] }).map(
+      ({ node, status }) => `${node} ${status}`,
+    );
   expect(rowsWith(movingVolumeOn('a'), record)).toEqual(['a Moving', 'b Moving']);
   expect(rowsWith(record)).toEqual(['b Moving', 'a Moving']);
 });

@@ -1,12 +1,14 @@
 import {
   lastBackupTimeOf,
   sharedVolumes,
+  volumeMove,
   volumeMoveOf,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type VolumeFolder,
 } from '@wherry/api';
-import { localPathNodeOf, usedVolumesOf, type NodeFolder } from '@wherry/api/volume-usage';
+import { copiesOf, isUnknownToStore } from '@wherry/api/volume-copies';
+import { localPathNodeOf, type NodeFolder, type NodeFolders } from '@wherry/api/volume-usage';
 import { withReplacements } from '../../life-cycle/volume-moves/cluster-objects.ts';
 
 type Sizes = Pick<VolumeFolder, 'usedBytes' | 'countTime' | 'capacityBytes' | 'availableBytes' | 'freeBytes'>;
@@ -15,7 +17,7 @@ type Sizes = Pick<VolumeFolder, 'usedBytes' | 'countTime' | 'capacityBytes' | 'a
 export interface VolumeRow extends Sizes {
   readonly namespace: string;
   readonly claim: string;
-  /** The phase of the claim or the volume, or one of Moving, Missing, Old, Incoming, Stale and Orphaned. */
+  /** The phase of the claim or the volume, or one of Moving, Missing, Old, Incoming, Stale, Newest, Diverged and Orphaned. */
   readonly status: string;
   readonly volume?: string | undefined;
   readonly node?: string | undefined;
@@ -23,19 +25,24 @@ export interface VolumeRow extends Sizes {
   readonly request?: string | undefined;
   /** Null if the volume has no backup. */
   readonly lastBackupTime?: string | null;
+  /** Set for an unused folder if the volume is not known to keep its data elsewhere. */
+  readonly mayBeLastCopy?: true;
+  /** Set for an unused folder that was replaced by older data, such as a backup. */
+  readonly mayHaveLaterChanges?: true;
 }
+
+export type FolderRow = VolumeRow & Pick<NodeFolder, 'volume' | 'node' | 'path'>;
+
+const statusWithoutVolume = { current: 'Orphaned', old: 'Old', incoming: 'Incoming' } as const;
 
 /** Returns a row for each claim, for each volume whose claim is gone, and for each folder that no volume uses. */
 export function volumeRowsOf(
   claims: readonly PersistentVolumeClaim[],
   stored: readonly PersistentVolume[],
-  folders: readonly NodeFolder[],
+  disks: NodeFolders,
 ): VolumeRow[] {
   const volumes = withReplacements(stored);
   const volumesByName = new Map(volumes.map((volume) => [volume.metadata.name, volume]));
-  const used = new Map(usedVolumesOf(volumes, folders).map(({ volume, folder }) => [volume, folder]));
-  // An owner can reuse the folder of a deleted volume in a PersistentVolume with another name.
-  const paths = new Set(volumes.map(pathOf));
   const unclaimed = new Set(volumes);
   const rows: VolumeRow[] = [];
   for (const { metadata, spec, status } of claims) {
@@ -47,7 +54,7 @@ export function volumeRowsOf(
       status: status?.phase ?? 'Pending',
       volume: spec.volumeName,
       request: spec.resources?.requests?.['storage'],
-      ...(volume && describeVolume(volume, used.get(volume))),
+      ...(volume && describeVolume(volume, disks)),
     });
   }
   for (const volume of unclaimed) {
@@ -56,20 +63,54 @@ export function volumeRowsOf(
       namespace,
       claim,
       status: volume.status?.phase ?? 'Pending',
-      ...describeVolume(volume, used.get(volume)),
+      ...describeVolume(volume, disks),
     });
   }
-  for (const folder of folders) {
-    const { volume, node, path, isMissing } = folder;
-    const status = statusOfUnused(folder, volumesByName.get(volume));
-    if (status === undefined || isMissing || (status === 'Orphaned' && paths.has(path))) continue;
-    const [namespace = '', claim = ''] = folder.claim.split('/');
-    rows.push({ namespace, claim, status, volume, node, path, ...sizesOf(folder) });
-  }
+  rows.push(...unusedFolderRows(claims, volumes, disks));
   return rows.sort((a, b) => a.namespace.localeCompare(b.namespace) || a.claim.localeCompare(b.claim));
 }
 
-function describeVolume(volume: PersistentVolume, folder: NodeFolder | undefined): Partial<VolumeRow> {
+/** Returns the rows of the folders that no pod gets. */
+export function unusedFolderRows(
+  claims: readonly PersistentVolumeClaim[],
+  volumes: readonly PersistentVolume[],
+  disks: NodeFolders,
+): FolderRow[] {
+  const rows: FolderRow[] = [];
+  const claimed = new Set(
+    claims.filter(({ metadata }) => !metadata.deletionTimestamp).map(({ spec }) => spec.volumeName),
+  );
+  for (const volume of volumes) {
+    const { name, annotations } = volume.metadata;
+    const { own, others } = copiesOf(volume, disks);
+    const isKept = own !== undefined && (claimed.has(name) || volume.spec.persistentVolumeReclaimPolicy !== 'Delete');
+    const isCurrent = isKept && !others.some(isUnknownToStore);
+    for (const copy of others) {
+      const wasReplaced =
+        /\.before-restore-\d+$/.test(copy.path) || copy.node === annotations?.[volumeMove.uncopiedNodeAnnotation];
+      rows.push({
+        ...folderRow(copy, copy.status),
+        ...(!isCurrent && { mayBeLastCopy: true }),
+        ...(wasReplaced && { mayHaveLaterChanges: true }),
+      });
+    }
+  }
+  const names = new Set(volumes.map(({ metadata }) => metadata.name));
+  for (const folder of disks.folders.filter(({ volume, isMissing }) => !names.has(volume) && !isMissing))
+    rows.push({ ...folderRow(folder, statusWithoutVolume[folder.role]), mayBeLastCopy: true });
+  // An owner can reuse a folder in a PersistentVolume with another name.
+  const byPath = Map.groupBy(volumes, pathOf);
+  return rows.filter(({ path, volume }) => (byPath.get(path) ?? []).every(({ metadata }) => metadata.name === volume));
+}
+
+function folderRow(folder: NodeFolder, status: string): FolderRow {
+  const { volume, node, path } = folder;
+  const [namespace = '', claim = ''] = folder.claim.split('/');
+  return { namespace, claim, status, volume, node, path, ...sizesOf(folder) };
+}
+
+function describeVolume(volume: PersistentVolume, disks: NodeFolders): Partial<VolumeRow> {
+  const { own: folder, isMissing } = copiesOf(volume, disks);
   return {
     volume: volume.metadata.name,
     node: nodeOf(volume, folder),
@@ -77,7 +118,7 @@ function describeVolume(volume: PersistentVolume, folder: NodeFolder | undefined
     lastBackupTime: lastBackupTimeOf(volume) ?? null,
     ...(folder && sizesOf(folder)),
     ...(volumeMoveOf(volume) && { status: 'Moving' }),
-    ...(folder?.isMissing && { status: 'Missing' }),
+    ...(isMissing && { status: 'Missing' }),
   };
 }
 
@@ -95,16 +136,6 @@ function pathOf({ spec: { nfs, csi, hostPath, local } }: PersistentVolume): stri
   if (nfs !== undefined) return `${nfs.server}:${nfs.path}`;
   if (csi !== undefined) return `${csi.driver}:${csi.volumeHandle}`;
   return (hostPath ?? local)?.path;
-}
-
-/** Returns undefined for the folder that the pods of the volume use. */
-function statusOfUnused({ role, node }: NodeFolder, volume: PersistentVolume | undefined): string | undefined {
-  if (role === 'old') return 'Old';
-  if (role === 'incoming') return 'Incoming';
-  if (volume === undefined) return 'Orphaned';
-  const owner = localPathNodeOf(volume);
-  if (owner === undefined || owner === node) return undefined;
-  return volumeMoveOf(volume) === undefined ? 'Stale' : 'Moving';
 }
 
 function sizesOf({ usedBytes, countTime, capacityBytes, availableBytes, freeBytes }: NodeFolder): Sizes {

@@ -56,10 +56,16 @@ export function recordRestoredVolume(paths: ClusterPaths, volume: VolumeRecord, 
   if (isExportedVolume(volume.path)) return recordExportedVolume(paths.kubeletRoot, volume, ordinal);
   const file = volumeRecordPath(paths, volume);
   if (existsSync(file)) return;
+  recordFolder(paths, volume);
+  utimesSync(file, ordinal, ordinal);
+}
+
+/** Records a folder under its own name, so that `volume list`, `volume prune` and `reset` know it. */
+export function recordFolder(paths: ClusterPaths, volume: VolumeRecord): void {
+  const file = join(paths.kubeletRoot, volumeRecordsFolder, basename(volume.path));
   mkdirSync(paths.state, { recursive: true });
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   writeFileAtomicallySync(file, `${JSON.stringify(volume)}\n`);
-  utimesSync(file, ordinal, ordinal);
 }
 
 export function describeVolume({ path, claim }: VolumeRecord): string {

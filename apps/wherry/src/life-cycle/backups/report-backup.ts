@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { basename } from 'node:path';
-import { type BackupReport, backupReportPrefix, nodes, type VolumeRecord } from '@wherry/api';
+import { type BackupReport, backupOverdueAnnotation, backupReportPrefix, nodes, type VolumeRecord } from '@wherry/api';
 import { writeFileAtomically } from '@wherry/basics';
 import { readJsonOrWarn } from '../../host/files/record-file.ts';
 import { findCompleteHost } from '../../host/host.ts';
@@ -17,14 +17,19 @@ interface UnreportedBackups {
   annotations: Record<string, string>;
 }
 
-/** Reports a saved backup for the PersistentVolumes in it. A failure does not fail the backup. */
+/**
+ * Reports a saved backup for the PersistentVolumes in it. A failure does not fail the backup.
+ * @param overdueAt set if this host has a schedule, which will also save the volumes that move here
+ */
 export async function reportBackup(
   paths: ClusterPaths,
   volumes: readonly VolumeRecord[],
   report: BackupReport,
+  overdueAt?: Date,
 ): Promise<void> {
-  if (volumes.length === 0) return;
+  if (volumes.length === 0 && overdueAt === undefined) return;
   const annotations = readUnreported(paths);
+  if (overdueAt !== undefined) annotations[backupOverdueAnnotation] = overdueAt.toISOString();
   for (const { path } of volumes) annotations[backupReportPrefix + basename(path)] = JSON.stringify(report);
   if (await send(paths, annotations)) return;
   const record: UnreportedBackups = { version: 1, annotations };

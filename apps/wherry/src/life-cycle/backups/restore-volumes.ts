@@ -5,7 +5,12 @@ import { flushFolder, isMountedAnywhere, leavingFreeSpace, runProgram, shellWord
 import { CliError } from '@wherry/command-line';
 import { missingDataProblem } from '../../checks/cluster/check-backups.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';
-import { describeVolume, isClaimDirectory, recordRestoredVolume } from '../../host/files/local-volumes.ts';
+import {
+  describeVolume,
+  isClaimDirectory,
+  recordFolder,
+  recordRestoredVolume,
+} from '../../host/files/local-volumes.ts';
 import { isExportedVolume } from '../../host/files/exported-volumes.ts';
 import { isLink, mountPoints, realPathOf } from '../../host/files/mounts.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
@@ -73,7 +78,7 @@ async function unpackAll(paths: ClusterPaths, file: string, targets: Target[], o
       // With its record, a volume that fails counts as missing, so scheduled backups keep its last copy.
       recordRestoredVolume(paths, { path: target.path, claim: target.claim }, targets.indexOf(target));
       try {
-        await new Progress().step(describeVolume(target), () => replaceDirectory(target, content, overwrite));
+        await new Progress().step(describeVolume(target), () => replaceDirectory(paths, target, content, overwrite));
       } catch (error) {
         failures.push(
           `${describeVolume(target)} was not restored: ${(error as Error).message}${retryAdvice(paths, file, target, overwrite)}`,
@@ -108,6 +113,7 @@ function targetProblems(target: Target, overwrite: boolean): string[] {
 
 /** The data appears at once and completely, because a pod that waits for the directory starts as soon as it exists. */
 async function replaceDirectory(
+  paths: ClusterPaths,
   target: Target,
   archive: AsyncIterable<Uint8Array>,
   overwrite: boolean,
@@ -129,7 +135,10 @@ async function replaceDirectory(
     // A pod may have started in the meantime.
     failOnProblems(targetProblems(target, overwrite));
     const kept = hasData(path) ? `${path}.before-restore-${Date.now()}` : undefined;
-    if (kept !== undefined) renameSync(path, kept);
+    if (kept !== undefined) {
+      recordFolder(paths, { path: kept, claim: target.claim });
+      renameSync(path, kept);
+    }
     renameSync(data, path);
     await flushFolder(dirname(path));
     return kept && `the old data is kept at ${kept}`;

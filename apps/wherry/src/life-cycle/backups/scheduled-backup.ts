@@ -74,7 +74,8 @@ async function save(paths: ClusterPaths, host: Host, schedule: BackupSchedule, h
     const path = await addArchive(paths, host, schedule, source);
     for (const warning of warnings) new Progress().warn(warning);
     await writeBackupRecord(paths, { warnings: warnings.slice(0, maxRecordedWarnings) });
-    await reportBackup(paths, selection.volumes, { time: source.now.toISOString(), file: path });
+    const overdueAt = schedule.volumes ? new Date(Date.now() + 2 * schedule.intervalMs) : undefined;
+    await reportBackup(paths, selection.volumes, { time: source.now.toISOString(), file: path }, overdueAt);
     return path;
   });
 }

@@ -1,4 +1,5 @@
 import type { Node } from '@wherry/api';
+import { readNodeFolders, type NodeFolders } from '@wherry/api/volume-usage';
 import { retry } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { HostError } from './host-messages.ts';
@@ -19,6 +20,10 @@ const asAdministrator = [
 export async function readObjects<T>(plane: SshTarget, ...selection: string[]): Promise<T[]> {
   const output = await request(plane, ['get', ...selection, '--output=json']);
   return (JSON.parse(output) as { items: T[] }).items;
+}
+
+export function readFolders(plane: SshTarget, nodes: readonly Node[]): Promise<NodeFolders> {
+  return readNodeFolders(nodes, async (path) => JSON.parse(await request(plane, ['get', `--raw=${path}`])) as unknown);
 }
 
 export async function readNode(plane: SshTarget, name: string): Promise<Node | undefined> {

@@ -35,7 +35,8 @@ function volume(values: string[], spec: PersistentVolume['spec'] = {}, phase = '
 
 function problems(facts: Partial<RemovalFacts>, abandonVolumes = false): string[] {
   const healthy = { members: members('a b c'), nodes: [node('a'), node('b')], volumes: [], pods: [] };
-  return removalProblems({ nodeName: 'a', whyNoReset: undefined, ...healthy, ...facts }, abandonVolumes);
+  const disks = { folders: [], read: [], unread: [] };
+  return removalProblems({ nodeName: 'a', whyNoReset: undefined, disks, ...healthy, ...facts }, abandonVolumes);
 }
 
 test.for(['a b', 'a b c', 'a? b c', 'a b c d?', 'a? b? c d e', 'b c d?'])('a may leave the members %s', (text) => {
@@ -83,4 +84,25 @@ test.for<[string, PersistentVolume]>([
   ['waits for its deletion', volume(['a'], { persistentVolumeReclaimPolicy: 'Delete' }, 'Released')],
 ])('a volume that %s does not keep the host', ([, one]) => {
   expect(problems({ volumes: [one] })).toEqual([]);
+});
+
+test('the volumes of a living host are moved, and those of a dead one are restored', () => {
+  const volumes = [volume(['a'])];
+  expect(problems({ volumes })).toEqual([expect.stringContaining('"wherry drain a --move-volumes"')]);
+  for (const nodes of [[node('a', 'Unknown')], []])
+    expect(problems({ volumes, nodes })).toEqual([expect.stringContaining('"wherry volume restore CLAIM')]);
+});
+
+test('a host stays if it has data of a move that the store has forgotten', () => {
+  const annotations = {
+    'pv.kubernetes.io/provisioned-by': 'wherry.io/local-path',
+    'volume.kubernetes.io/selected-node': 'b',
+  };
+  const volumes = [{ ...volume(['b']), metadata: { name: 'pv', annotations } }];
+  const problemsWith = (role: 'current' | 'old') => {
+    const folders = [{ node: 'a', volume: 'pv', claim: 'default/data', path: '/pv', role, isMissing: false }];
+    return problems({ volumes, disks: { folders, read: ['a'], unread: [] } });
+  };
+  expect(problemsWith('current')).toEqual([expect.stringContaining('"wherry volume list -A"')]);
+  expect(problemsWith('old')).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { Progress } from '../../host/progress.ts';
 import type { MemberHealth } from '../../store/check-store.ts';
 import { hasMajority, namesOf } from '../../store/majority.ts';
 import { checkKubeconfig, fetchKubeconfig } from './apply.ts';
-import { deleteNode, drainNode, readObjects, undoCordon } from './cluster-api.ts';
+import { deleteNode, drainNode, readFolders, readObjects, undoCordon } from './cluster-api.ts';
 import { HostError, UnreachableError } from './host-messages.ts';
 import { type FoundHost, readHostState, sharesCluster } from './host-state.ts';
 import type { HostsFile, ListedHost } from './hosts-file.ts';
@@ -157,10 +157,13 @@ async function readFacts(
   plane: FoundHost,
   { nodeName, whyNoReset }: Pick<RemovalFacts, 'nodeName' | 'whyNoReset'>,
 ): Promise<RemovalFacts> {
+  const nodes = await readObjects<Node>(plane, 'nodes');
+  const leaving = nodes.filter(({ metadata }) => metadata.name === nodeName);
   return {
     nodeName,
     whyNoReset,
-    nodes: await readObjects<Node>(plane, 'nodes'),
+    nodes,
+    disks: await readFolders(plane, leaving),
     volumes: await readObjects<PersistentVolume>(plane, 'persistentvolumes'),
     pods: await readObjects<Pod>(plane, 'pods', '--all-namespaces', `--field-selector=spec.nodeName=${nodeName}`),
     members: await readMembers(plane),

@@ -1,6 +1,10 @@
 import {
   claimKeysOfPod,
+  cronJobs,
+  csiNodes,
+  deployments,
   isPodTerminal,
+  jobs,
   localPath,
   namespaces,
   nodes,
@@ -9,22 +13,23 @@ import {
   pods,
   replacementOf,
   replicaSets,
+  replicationControllers,
   statefulSets,
   storageClasses,
   volumeMoveOf,
+  type CSINode,
+  type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
-  type ReplicaSet,
   type Resource,
-  type StatefulSet,
   type StorageClass,
 } from '@wherry/api';
-import { localPathNodeOf } from '@wherry/api/volume-usage';
+import { localPathNodeOf, readNodeFolders, type NodeFolders } from '@wherry/api/volume-usage';
 import { isNotFound, type KubeObject } from '@wherry/apimachinery';
 import { keyOf, listInPages, type RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
-import type { Placement } from '@wherry/diagnosis';
+import { laterPodsOf, type Placement, type Workload } from '@wherry/diagnosis';
 
 /** The objects that decide whether a volume can move. */
 export interface ClusterObjects extends Placement {
@@ -32,21 +37,39 @@ export interface ClusterObjects extends Placement {
   readonly volumes: readonly PersistentVolume[];
   readonly claims: readonly PersistentVolumeClaim[];
   readonly classes: readonly StorageClass[];
-  readonly workloads: readonly (ReplicaSet | StatefulSet)[];
+  readonly csiNodes: readonly CSINode[];
+  readonly workloads: readonly Workload[];
+  /** The pods that workloads without a pod would create, such as the next one of a CronJob. */
+  readonly laterPods: readonly Pod[];
+  readonly disks: NodeFolders;
 }
+
+const nodeTimeoutMs = 10_000;
 
 export async function readClusterObjects(client: RestClient): Promise<ClusterObjects> {
   const list = async <T extends KubeObject>(resource: Resource<T>): Promise<T[]> =>
-    (await listInPages(client.resource(resource), {})).items;
-  return {
+    (await listInPages(client.resource(resource), {})).items.map((item) => ({ ...item, kind: resource.kind }));
+  const objects = {
     volumes: withReplacements(await list(persistentVolumes)),
     claims: await list(persistentVolumeClaims),
     classes: await list(storageClasses),
+    csiNodes: await list(csiNodes),
     nodes: await list(nodes),
     pods: await list(pods),
     namespaces: await list(namespaces),
-    workloads: [...(await list(replicaSets)), ...(await list(statefulSets))],
+    workloads: [
+      ...(await list(deployments)),
+      ...(await list(replicaSets)),
+      ...(await list(replicationControllers)),
+      ...(await list(statefulSets)),
+      ...(await list(cronJobs)),
+      ...(await list(jobs)),
+    ],
   };
+  const disks = await readNodeFolders(objects.nodes, (path) =>
+    client.request({ method: 'GET', path, timeoutMs: nodeTimeoutMs }),
+  );
+  return { ...objects, laterPods: laterPodsOf(objects), disks };
 }
 
 export function withReplacements(all: readonly PersistentVolume[]): PersistentVolume[] {
@@ -92,6 +115,10 @@ export function claimKeyOf({ spec }: PersistentVolume): string {
 /** Returns the claim of a volume, unless it is deleted or being deleted. */
 export function liveClaimOf({ claims }: ClusterObjects, { spec }: PersistentVolume): PersistentVolumeClaim | undefined {
   return claims.find(({ metadata }) => metadata.uid === spec.claimRef?.uid && !metadata.deletionTimestamp);
+}
+
+export function findNode({ nodes }: ClusterObjects, name: string): Node | undefined {
+  return nodes.find(({ metadata }) => metadata.name === name);
 }
 
 /** Returns the pods that use one of the volumes, or wait for it. */

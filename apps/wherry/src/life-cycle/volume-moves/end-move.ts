@@ -55,7 +55,9 @@ export async function takeBack(options: EndOptions, records: readonly MoveRecord
     const isSourceSilent = !isRestore && (await tryTask(options, record, from, 'clean-up')) === undefined;
     const kept = hasCopy && isSourceSilent ? await tryTask(options, record, to, 'keep-copy') : '';
     if (kept) options.progress.note(`${to} keeps its unverified copy at ${kept}`);
-    if (kept !== undefined) await tryTask(options, record, to, 'clean-up');
+    // A folder that the target had at the volume's path before the move may be the newest, and keeps that path.
+    if (kept !== undefined && record.move.existingFolder !== record.name)
+      await tryTask(options, record, to, 'clean-up');
     await closeMove(options, record);
   }
 }

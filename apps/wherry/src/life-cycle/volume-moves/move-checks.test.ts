@@ -1,4 +1,5 @@
 import { localPathAffinity } from '@wherry/api';
+import { laterPodsOf, podSpecOf, type Workload } from '@wherry/diagnosis';
 import { expect, test } from 'vitest';
 import type { ClusterObjects } from './cluster-objects.ts';
 import { moveProblem } from './move-checks.ts';
@@ -10,7 +11,8 @@ const near = (app: string) => ({
   requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: hostname, labelSelector: { matchLabels: { app } } }],
 });
 
-type Scene = { -readonly [Kind in keyof ClusterObjects]: ClusterObjects[Kind][number][] };
+type Lists = Omit<ClusterObjects, 'disks'>;
+type Scene = { -readonly [Kind in keyof Lists]: Lists[Kind][number][] } & Pick<ClusterObjects, 'disks'>;
 
 /** The pod db and its claim are on the node a, and the pod web is on b. */
 function scene(): Scene {
@@ -50,6 +52,8 @@ function scene(): Scene {
     workloads: [{ metadata: { uid: 'set' }, spec: { template: { spec: {} } } }],
     namespaces: [],
     classes: [],
+    laterPods: [],
+    disks: { folders: [], read: ['a', 'b'], unread: [] },
   } as unknown as Scene;
 }
 
@@ -66,7 +70,7 @@ test.for<[string, (cluster: Scene) => unknown]>([
   ['anti-affinity keeps it away', ({ pods }) => (pods[0]!.spec.affinity = { podAntiAffinity: near('web') })],
   ['away from the pod web', ({ pods }) => (pods[1]!.spec.affinity = { podAntiAffinity: near('db') })],
   ['its affinity requires a pod', ({ pods }) => (pods[0]!.spec.affinity = { podAffinity: near('cache') })],
-  ['its template has the nodeName a', ({ workloads }) => (workloads[0]!.spec.template!.spec!.nodeName = 'a')],
+  ['its template has the nodeName a', ({ workloads }) => (podSpecOf(workloads[0]!).nodeName = 'a')],
   ['no controller would create the pod db again', ({ pods }) => pods[0]!.metadata.ownerReferences!.pop()],
   [
     'belongs to a pod',
@@ -103,4 +107,54 @@ test('a drain leaves the volume of a pod that stays, and takes one without a pod
   cluster.pods = [];
   expect(volumesToDrain(cluster, 'a', [], false)).toEqual([cluster.volumes]);
   expect(volumesToDrain(cluster, 'a', [], true)).toEqual([]);
+});
+
+/** Adds the claim `other` on the node a, and a workload. Returns the objection to a move of only the claim data. */
+function problemWith(kind: string, fields: object, { other = 'dumps', skipPodChecks = false } = {}) {
+  const cluster = scene();
+  const data = cluster.volumes[0]!;
+  const claimRef = { name: other, namespace, uid: other };
+  cluster.claims.push({ metadata: claimRef, spec: {} });
+  cluster.volumes.push({ metadata: { ...data.metadata, name: other }, spec: { ...data.spec, claimRef } });
+  cluster.workloads.push({ kind, metadata: { name: 'later', namespace, uid: 'later' }, ...fields } as Workload);
+  cluster.laterPods = laterPodsOf(cluster);
+  return moveProblem(cluster, { volumes: [data], to: 'b', isRestore: false, force: false, skipPodChecks });
+}
+
+function templateWith(claims: string[], more: object = {}) {
+  const volumes = claims.map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
+  return { template: { spec: { containers: [], volumes, ...more } } };
+}
+
+test('workloads without a pod keep their claims together', () => {
+  const spec = templateWith(['data', 'dumps']);
+  expect(problemWith('CronJob', { spec: { jobTemplate: { spec } } })).toMatch(
+    /CronJob later.*name them all: data dumps/,
+  );
+  for (const kind of ['Deployment', 'Job', 'StatefulSet'])
+    expect(problemWith(kind, { spec })).toContain('name them all');
+  const set = { spec: { ...templateWith(['data']), volumeClaimTemplates: [{ metadata: { name: 'log' } }] } };
+  expect(problemWith('StatefulSet', set, { other: 'log-later-3' })).toContain('name them all: data log-later-3');
+  expect(problemWith('Job', { spec, status: { conditions: [{ type: 'Complete', status: 'True' }] } })).toBeUndefined();
+  expect(problemWith('Deployment', { spec }, { skipPodChecks: true })).toBeUndefined();
+});
+
+test('a workload without a pod must fit on the target, beside the pods that move', () => {
+  const problemOfTemplate = (more: object) => problemWith('Deployment', { spec: templateWith(['data'], more) });
+  expect(problemOfTemplate({ nodeSelector: { [hostname]: 'a' } })).toContain('its nodeSelector requires');
+  expect(problemOfTemplate({ nodeName: 'a' })).toContain('its template has the nodeName a');
+  expect(problemOfTemplate({ affinity: { podAffinity: near('db') } })).toBeUndefined();
+});
+
+test('the pod of a Job is evicted only if the Job survives that', () => {
+  const problemOfJob = (spec: object, failed = 0) => {
+    const job = { kind: 'Job', metadata: { uid: 'set' }, spec, status: { failed } } as Workload;
+    return problemOf({ ...scene(), workloads: [job] });
+  };
+  const onEviction = (action: string) => ({ rules: [{ action, onPodConditions: [{ type: 'DisruptionTarget' }] }] });
+  expect(problemOfJob({ backoffLimit: 0 })).toContain('the Job db would fail');
+  expect(problemOfJob({ backoffLimit: 2 }, 2)).toContain('would fail');
+  expect(problemOfJob({ backoffLimit: 6, podFailurePolicy: onEviction('FailJob') })).toContain('would fail');
+  expect(problemOfJob({ backoffLimit: 2 }, 1)).toBeUndefined();
+  expect(problemOfJob({ backoffLimit: 0, podFailurePolicy: onEviction('Ignore') })).toBeUndefined();
 });

@@ -44,7 +44,11 @@ export class MoveRecord {
   readonly #api: ResourceClient<PersistentVolume>;
 
   /** Changes nothing. The target counts only if the volume has no unfinished move. */
-  constructor(client: RestClient, volume: PersistentVolume, { to, isRestore }: Pick<VolumeMove, 'to' | 'isRestore'>) {
+  constructor(
+    client: RestClient,
+    volume: PersistentVolume,
+    { to, isRestore, existingFolder }: Pick<VolumeMove, 'to' | 'isRestore' | 'existingFolder'>,
+  ) {
     const unfinished = volumeMoveOf(volume);
     if (unfinished === undefined && volume.metadata.annotations?.[volumeMove.annotation] !== undefined)
       throw new CliError(`the move of ${claimKeyOf(volume)} has a record that this version of Wherry cannot read`);
@@ -60,6 +64,7 @@ export class MoveRecord {
       isRestore,
       reclaimPolicy: volume.spec.persistentVolumeReclaimPolicy ?? 'Retain',
       ...unfinished,
+      ...(existingFolder && { existingFolder }),
       secretHash: hash('sha256', this.secret),
     };
     this.#api = client.resource(persistentVolumes);
@@ -89,7 +94,8 @@ export class MoveRecord {
     await this.#change((volume) => {
       if (isBeingReplaced(volume) || this.move.step === 'finishing')
         throw new CliError(`the claim ${claimKeyOf(volume)} has already switched to ${this.move.to}`);
-      const stale = this.move.step === 'switching' ? [this.move.to] : [];
+      const hadPathBefore = this.move.existingFolder === this.name;
+      const stale = this.move.step === 'switching' && !hadPathBefore ? [this.move.to] : [];
       return withMove(withStaleNodes(volume, [...staleNodesOf(volume), ...stale]), { ...this.move, step: 'copying' });
     });
   }
@@ -104,11 +110,15 @@ export class MoveRecord {
     );
   }
 
-  /** Replaces the PersistentVolume by one on the target, with the same name and claim. */
-  async switchTo(target: Node): Promise<void> {
+  /**
+   * Replaces the PersistentVolume by one on the target, with the same name and claim.
+   * @param leavesChanges whether the source may have data that the target lacks
+   */
+  async switchTo(target: Node, leavesChanges = false): Promise<void> {
     await retry(async () => {
       const volume = await this.#readOwn();
-      const record = replacementRecord(volume, movedVolume(volume, this.move, target));
+      const mark = leavesChanges ? { [volumeMove.uncopiedNodeAnnotation]: this.move.from } : {};
+      const record = replacementRecord(volume, annotated(movedVolume(volume, this.move, target), mark));
       const earlier = await this.#api.get(record.metadata.name).catch(ignoreNotFound);
       if (earlier === undefined) await this.#api.create(record);
       else await this.#api.update(annotated(earlier, record.metadata.annotations));
@@ -181,7 +191,8 @@ function movedVolume(old: PersistentVolume, move: VolumeMove, target: Node): Per
     metadata: { name, labels, annotations: { ...annotations, ...onTarget }, finalizers, ownerReferences },
     spec: { ...old.spec, nodeAffinity: localPathAffinity(target) },
   };
-  return withMove(withStaleNodes(volume, [...staleNodesOf(old), move.from]), { ...move, step: 'finishing' });
+  const stale = [...staleNodesOf(old).filter((node) => node !== move.to), move.from];
+  return withMove(withStaleNodes(volume, stale), { ...move, step: 'finishing' });
 }
 
 /** The record is reserved for a claim that never exists, so no claim can get it. */
@@ -207,7 +218,7 @@ function withMove(volume: PersistentVolume, move: VolumeMove): PersistentVolume 
   return annotated(volume, { [volumeMove.annotation]: JSON.stringify(move) });
 }
 
-function withStaleNodes(volume: PersistentVolume, nodes: readonly string[]): PersistentVolume {
+export function withStaleNodes(volume: PersistentVolume, nodes: readonly string[]): PersistentVolume {
   const text = [...new Set(nodes)].slice(-maxStaleNodes).join();
   return annotated(volume, { [volumeMove.staleNodesAnnotation]: text || undefined });
 }

@@ -2,6 +2,7 @@ import { volumeMoveOf, type PersistentVolume } from '@wherry/api';
 import { CliError } from '@wherry/command-line';
 import { claimArguments, claimKeyOf, nodeNameOf, type ClusterObjects } from './cluster-objects.ts';
 import { takeBack } from './end-move.ts';
+import { existingFolderOf } from './existing-data.ts';
 import { moveProblem, type MovePlan } from './move-checks.ts';
 import { MoveRecord, TakenOverError } from './move-record.ts';
 import { ClaimDeletedError, MoveSteps, type MoveOptions } from './move-steps.ts';
@@ -24,9 +25,12 @@ export function checkPlan(cluster: ClusterObjects, plan: MovePlan): PersistentVo
 }
 
 /** Moves the volumes that `checkPlan` has returned, or continues their move. */
-export async function moveVolumes(options: MoveOptions): Promise<void> {
-  const records = options.volumes.map((volume) => new MoveRecord(options.client, volume, options));
-  const steps = new MoveSteps(options, records);
+export async function moveVolumes(cluster: ClusterObjects, options: MoveOptions): Promise<void> {
+  const records = options.volumes.map((volume) => {
+    const existingFolder = existingFolderOf(cluster, volume, options);
+    return new MoveRecord(options.client, volume, { ...options, existingFolder });
+  });
+  const steps = new MoveSteps(cluster, options, records);
   for (const record of records) await record.acquire();
   try {
     await steps.run();
@@ -36,7 +40,12 @@ export async function moveVolumes(options: MoveOptions): Promise<void> {
     const advice = await recover(options, records, isUseless);
     throw new CliError(`${describeFailure(error as Error, options.signal)}\n${advice}`);
   }
-  await steps.waitForPods();
+  await steps.waitForPods().catch((error: unknown) => {
+    if (!options.signal.aborted) throw error;
+    throw new CliError(
+      `the move to ${options.to} is complete, but its pods are not ready yet; see: wherry why -n ${options.volumes[0]?.spec.claimRef?.namespace}`,
+    );
+  });
 }
 
 function checkSameMove(volume: PersistentVolume, plan: MovePlan, hasSwitched: boolean): void {

@@ -1,7 +1,8 @@
-import { findUntoleratedTaint, volumeMoveOf, type PersistentVolume, type Pod } from '@wherry/api';
+import { findUntoleratedTaint, losesBackupsOn, volumeMoveOf, type PersistentVolume, type Pod } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import { claimKeyOf, isLocalPath, liveClaimOf, nodeNameOf, usersOf, type ClusterObjects } from './cluster-objects.ts';
+import { newestNodeOf } from './existing-data.ts';
 import { isEphemeral, moveProblem, withCompanions, type MovePlan } from './move-checks.ts';
 
 /**
@@ -32,7 +33,8 @@ export function volumesToDrain(
 }
 
 /**
- * Returns the target of an unfinished move, or else the suitable node with the most free space.
+ * Returns the target of an unfinished move, or the node that has the newest data. Otherwise it returns the suitable node
+ * with the most free space, and prefers nodes that continue the scheduled backups.
  * @throws {CliError} with the reason for each node, if none is suitable
  */
 export async function chooseTarget(
@@ -43,25 +45,29 @@ export async function chooseTarget(
 ): Promise<string> {
   const unfinished = plan.volumes.map(volumeMoveOf).find((move) => move?.from === from);
   if (unfinished !== undefined) return unfinished.to;
-  const hasPods = usersOf(cluster.pods, plan.volumes).length > 0;
+  const [newest] = plan.volumes.flatMap((volume) => newestNodeOf(cluster, volume) ?? []);
+  if (newest !== undefined) return newest;
+  const hasPods = usersOf([...cluster.pods, ...cluster.laterPods], plan.volumes).length > 0;
   const problems = new Set<string>();
-  const suitable: { name: string; freeBytes: number }[] = [];
-  for (const {
-    metadata: { name },
-    spec,
-  } of cluster.nodes) {
+  const suitable: { name: string; freeBytes: number; losesBackups: boolean }[] = [];
+  for (const node of cluster.nodes) {
+    const { name } = node.metadata;
+    const { spec } = node;
     if (name === from || spec.unschedulable) continue;
     // The tolerations of a later pod are unknown.
     if (!hasPods && findUntoleratedTaint(spec.taints ?? [], [], ['NoSchedule', 'NoExecute'])) continue;
+    const losesBackups = plan.volumes.some((volume) => losesBackupsOn(volume, node, Date.now()));
     const problem = moveProblem(cluster, { ...plan, to: name });
     if (problem !== undefined) problems.add(problem);
     else
       await readFreeBytes(client, name).then(
-        (freeBytes) => suitable.push({ name, freeBytes }),
+        (freeBytes) => suitable.push({ name, freeBytes, losesBackups }),
         (error: Error) => problems.add(`${name}: ${error.message}`),
       );
   }
-  const [best] = suitable.toSorted((a, b) => b.freeBytes - a.freeBytes);
+  const [best] = suitable.toSorted(
+    (a, b) => Number(a.losesBackups) - Number(b.losesBackups) || b.freeBytes - a.freeBytes,
+  );
   if (best !== undefined) return best.name;
   const reasons = [...problems].join('; ') || 'no other node accepts pods';
   throw new CliError(`no node can take ${plan.volumes.map(claimKeyOf).join(', ')}: ${reasons}`);

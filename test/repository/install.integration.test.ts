@@ -75,6 +75,12 @@ describe.runIf(process.getuid?.() === 0)('in the clone of a user', () => {
     expect(await type('find . -user 0')).toMatchObject({ code: 0, stdout: '' });
   });
 
+  test.each([0, 4321])('files that npm 9 gives to the authors of packages go to the owner %i', async (owner) => {
+    writeProgram('bin/npm', 'cp -R ../packages node_modules; chown 501 node_modules/*/bin/node');
+    const result = await type(`chown -R ${owner} .; scripts/install; find . ! -user ${owner}`);
+    expect(result).toMatchObject({ code: 0, stdout: '' });
+  });
+
   test.each(['node_modules', '.reports', '.bundle/release', '.clients'])(
     'the printed command repairs a folder %s that root has left',
     async (path) => {

@@ -125,6 +125,7 @@ test('a volume leaves a full disk, and a prune makes room there', async () => {
   const move = await eventually(async () => printed(await why('deployment/big'), /wherry volume move .*/), 300_000);
   const { code, stderr } = await plane.wherry(move);
   expect(code, stderr).toBe(0);
+  await kubectl('delete pods --field-selector=status.phase=Failed');
   await big.expectOn(plane);
   await plane.wherryOk(printed(stderr, /wherry volume prune .*/));
   expect(await big.folders(worker)).toEqual([]);

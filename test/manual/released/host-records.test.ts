@@ -13,6 +13,7 @@ import {
 import { type ClusterPaths, clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
 import { scheduleOf } from '../../../apps/wherry/src/store/backups/schedule.ts';
 import { temporaryFolder } from '../../../apps/wherry/src/testing/temporary-folder.ts';
+import { releasedCommits } from '../../harness/released.ts';
 import { describeReleased, isFirstVersion, ReleasedFiles } from './released-files.ts';
 
 /** The modules in apps/wherry/src that wrote the records. The first versions lack those of `up`. */
@@ -28,6 +29,24 @@ const runtimeEndpoint = 'unix:///run/other.sock';
 const plane = { role: 'control-plane', nodeName: 'a', nodeIp: '192.0.2.1', cluster, complete: true } as const;
 
 describeReleased('the records of hosts of a released version', defineTests, Object.keys(writers));
+
+describeReleased(
+  'host.json of a released version',
+  (commit) => {
+    test('hosts of init and of up are read as they were written', async () => {
+      using sources = ReleasedFiles.sources(commit);
+      const write = await sources.load<typeof writeHost>('apps/wherry/src/host/host.ts', 'writeHost');
+      const settings = { cluster, kubeletExtraArgs, hostBackup: { directory: '/disk', volumes: true } };
+      for (const host of [{ ...plane, ...settings, runtimeEndpoint }, singleHost(1, settings, '', runtimeEndpoint)]) {
+        const paths = clusterPaths(temporaryFolder());
+        mkdirSync(join(paths.state, 'apiserver/log'), { recursive: true });
+        write(paths, host);
+        expect(readHost(paths)).toEqual(host);
+      }
+    });
+  },
+  releasedCommits.filter((commit) => !(commit in writers)),
+);
 
 function defineTests(commit: string): void {
   const modules = writers[commit]!;

@@ -7,6 +7,7 @@ import { requireRoot } from '../../host/requirements.ts';
 import { recover, replaceMember } from '../../life-cycle/restore/recover.ts';
 import { homeFlag } from '../flags.ts';
 import { confirm } from '../output.ts';
+import { restoredStoreAdvice } from '../volume/volume-advice.ts';
 
 export const recoverCommand: CommandSpec = defineCommand({
   name: 'recover',
@@ -42,8 +43,9 @@ wherry recover --from=10.0.0.2`,
       const host = requireHost(paths);
       if (host.role === 'worker') throw new CliError('this host is a worker; run the command on a control plane');
       await lockAndRepair(paths);
-      if (changed('from')) out(await replaceMember(paths, host, flags.from));
-      else out(await recover(paths, host, { home, confirm: ask }));
+      if (changed('from')) return out(await replaceMember(paths, host, flags.from));
+      out(await recover(paths, host, { home, confirm: ask }));
+      out(await restoredStoreAdvice(paths));
     });
   },
 });

@@ -134,3 +134,12 @@ test('a restore to the node that has the claim fails, and names the command for 
     err: expect.stringContaining('run on a: wherry restore --volumes --claim=default/db --overwrite saved'),
   });
 });
+
+test('a move with --use-existing needs a folder, and a kubelet that can use it', async () => {
+  await cluster.addNode('a', [current], ready);
+  await cluster.addNode('b', [old], ready);
+  await cluster.addNode('c', [], ready);
+  expect((await wherry('volume move db --use-existing --to a')).err).toContain('is already on a, and keeps its folder');
+  expect((await wherry('volume move db --use-existing --to b')).err).toContain('upgrade the host first');
+  expect((await wherry('volume move db --use-existing --to c')).err).toContain('c reports no folder');
+});

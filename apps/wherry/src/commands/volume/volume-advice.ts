@@ -24,7 +24,7 @@ export function listAdvice(rows: readonly VolumeRow[]): string {
 
 /** Compares a restored store with the disks of the nodes. The restore is complete by then, so a failure is only a text. */
 export async function restoredStoreAdvice(paths: ClusterPaths): Promise<string> {
-  const later = 'To see whether a volume has moved since the backup, run later: wherry volume list -A';
+  const later = 'To compare the store with the disks, run later: wherry volume list -A';
   try {
     await using client = openHostClient(paths);
     const { claims, volumes, disks } = await readClusterObjects(client);
@@ -34,7 +34,7 @@ export async function restoredStoreAdvice(paths: ClusterPaths): Promise<string> 
     return [
       mismatchAdvice(rows),
       section(
-        'The backup does not know these volumes. Their data is kept, and "wherry volume list -A" shows it:',
+        'The store does not know these volumes. Their data is kept, and "wherry volume list -A" shows it:',
         orphans,
         placeOf,
       ),

@@ -32,7 +32,12 @@ export function newestNodeOf(cluster: ClusterObjects, volume: PersistentVolume):
 
 /** Returns the reason why the move would not give the pods the data that the user expects. */
 export function dataProblem(cluster: ClusterObjects, volume: PersistentVolume, plan: Destination): string | undefined {
-  if (existingFolderOf(cluster, volume, plan) !== undefined) return undefined;
+  const existing = existingFolderOf(cluster, volume, plan);
+  const chosen = cluster.disks.folders.find(({ node, path }) => node === plan.to && basename(path) === existing);
+  // Only kubelets before version 0.5.0 report no such time.
+  if (chosen?.role === 'old' && !chosen.isMissing && chosen.arrivalTime === undefined)
+    return `the kubelet of ${plan.to} cannot use an old folder; upgrade the host first`;
+  if (existing !== undefined) return undefined;
   const claim = `the claim ${claimKeyOf(volume)}`;
   const claims = claimArguments([volume]);
   if (plan.useExisting)

@@ -57,6 +57,8 @@ export interface Forecast {
   readonly awaySeconds?: number | undefined;
   /** The time with too few pods, if it recovers. */
   readonly degradedSeconds?: number | undefined;
+  /** Set if a degraded Service sends some of its requests to lost pods. If that ends by itself, it has the time. */
+  readonly failingRequests?: { readonly ends: true; readonly seconds: number } | { readonly ends: false } | undefined;
   /** Name of the cause for programs, such as `InsufficientResources`. */
   readonly reason?: string | undefined;
   readonly cause?: string | undefined;

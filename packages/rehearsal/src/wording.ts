@@ -3,11 +3,13 @@ import type { Forecast, NodeVolume, StoreMajority } from './report.ts';
 
 /** Returns a verdict with its time, such as `away for about 6 min`. */
 export function describeVerdict(forecast: Forecast): string {
-  const { verdict, recovers, awaySeconds = 0, degradedSeconds = 0 } = forecast;
+  const { verdict, recovers, awaySeconds = 0, degradedSeconds = 0, failingRequests } = forecast;
   if (verdict === 'away-for-good') return 'away for good';
   if (verdict === 'away') return `away for ${aboutTime(awaySeconds)}${recovers ? '' : ', then degraded'}`;
-  if (verdict === 'degraded') return `degraded for ${recovers ? aboutTime(degradedSeconds) : 'good'}`;
-  return verdict;
+  if (verdict !== 'degraded') return verdict;
+  const degraded = `degraded for ${recovers ? aboutTime(degradedSeconds) : 'good'}`;
+  if (failingRequests === undefined) return degraded;
+  return `${degraded}; some requests fail for ${failingRequests.ends ? aboutTime(failingRequests.seconds) : 'good'}`;
 }
 
 /** Returns the sentences that explain the verdict `unknown`. */

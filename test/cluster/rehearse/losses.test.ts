@@ -1,4 +1,5 @@
 import { lastBackupAnnotations, persistentVolumes, pods, readyCondition } from '@wherry/api';
+import { describeVerdict } from '@wherry/rehearsal/wording';
 import { expect, test } from 'vitest';
 import { claim, deployment, object, service, withClaim, withSecret, workload } from './parts.ts';
 import { drain, listed, loss, startSource } from './source-cluster.ts';
@@ -25,6 +26,20 @@ test('the time away is that of the detection, the toleration, and the earlier st
   expect(of['deployment/slow']?.awaySeconds).toBeLessThan(50 + 300 + 200);
   expect(of['deployment/patient']?.awaySeconds).toBeGreaterThan(7_200);
   expect(of['deployment/stays']?.verdict).toBe('away-for-good');
+});
+
+test('requests to a degraded Service fail only while its lost pod is an endpoint', async () => {
+  const peers = service('peers', { selector: { app: 'web' }, publishNotReadyAddresses: true });
+  const { play, cluster, wherry } = await startSource([deployment('web'), service('web'), peers]);
+  await wherry('scale', 'deployment/web', '--replicas=2');
+  await cluster.clock.advance('30s');
+  const { of } = await play(loss);
+  expect(describeVerdict(of['service/web']!)).toMatch(/^degraded for about 6 min; some requests fail for about 4\d s$/);
+  expect(describeVerdict(of['service/peers']!)).toBe('degraded for about 6 min; some requests fail for good');
+  expect(describeVerdict(of['deployment/web']!)).toBe('degraded for about 6 min');
+  const withoutApi = await play(loss, () => members('node-0'));
+  expect(withoutApi.of['service/web']?.failingRequests).toEqual({ ends: false });
+  expect((await play(drain)).of['service/web']?.failingRequests).toBeUndefined();
 });
 
 test('pods are replaced only while the store has a majority', async () => {

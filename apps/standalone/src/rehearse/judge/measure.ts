@@ -6,7 +6,10 @@ export interface Span {
   readonly untilMs: number;
 }
 
-export type Measure = Pick<Forecast, 'verdict' | 'pods' | 'recovers' | 'awaySeconds' | 'degradedSeconds'>;
+export type Measure = Pick<
+  Forecast,
+  'verdict' | 'pods' | 'recovers' | 'awaySeconds' | 'degradedSeconds' | 'failingRequests'
+>;
 
 export interface Expectation {
   /** The number of pods that served before the change. */

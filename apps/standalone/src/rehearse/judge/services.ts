@@ -3,9 +3,9 @@ import { matchesEqualitySelector } from '@wherry/apimachinery';
 import { refOf } from '@wherry/diagnosis';
 import { allContainers } from '@wherry/kubelet/pod-core';
 import type { PodRecord } from '../changes/pod-history.ts';
-import { measure } from './measure.ts';
+import { measure, type Measure } from './measure.ts';
 import type { Played, Subject } from './played.ts';
-import { hasChanged, servedBefore, spansOf } from './workloads.ts';
+import { hasChanged, isCutOff, servedBefore, spansOf } from './workloads.ts';
 
 interface Member {
   readonly pod: Pod;
@@ -32,8 +32,24 @@ export function judgeServices(played: Played, all: readonly Subject[]): Subject[
     const isAsMeant = played.action === 'apply' && workloads.every((one) => one.measure.recovers);
     const least = members.length === 0 && isScaledToZero(played, service) ? 0 : 1;
     const wanted = Math.max(least, isAsMeant ? spans.filter(({ untilMs }) => untilMs === Infinity).length : before);
-    return [{ object, measure: measure(spans, { before, wanted }), records, newPods: [], isChanged, workloads }];
+    const measured = measure(spans, { before, wanted });
+    const failingRequests = measured.verdict === 'degraded' ? failingRequestsOf(played, service, records) : undefined;
+    return [{ object, measure: { ...measured, failingRequests }, records, newPods: [], isChanged, workloads }];
   });
+}
+
+/** A pod that is cut off gets its share of the requests for as long as the API shows it as ready. */
+function failingRequestsOf(
+  played: Played,
+  { spec }: Service,
+  records: readonly PodRecord[],
+): Measure['failingRequests'] {
+  const spans = records.filter(({ pod }) => isCutOff(played, pod)).flatMap((record) => record.spans);
+  if (spans.length === 0) return undefined;
+  const endMs = spans.reduce((last, { untilMs }) => Math.max(last, untilMs), 0);
+  // Such a Service keeps a pod until its deletion ends, which a lost node never confirms.
+  if (spec.publishNotReadyAddresses) return { ends: false };
+  return endMs === Infinity ? { ends: false } : { ends: true, seconds: Math.round(endMs / 1_000) };
 }
 
 /** Returns a function that finds the pods of a Service without looking at all others. */

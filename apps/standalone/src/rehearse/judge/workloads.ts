@@ -61,7 +61,7 @@ export function hasChanged({ action, baseline, after }: Played, ref: ObjectRef):
   );
 }
 
-function isCutOff({ after, lostNodes }: Played, pod: Pod): boolean {
+export function isCutOff({ after, lostNodes }: Played, pod: Pod): boolean {
   return lostNodes.includes(pod.spec.nodeName ?? '') || sharedClaimsOn(after, pod, lostNodes).length > 0;
 }
 

@@ -108,6 +108,7 @@ type OwnReason =
   | 'ManualUpdate'
   | 'OrderedStart'
   | 'NoHeadlessService'
+  | 'DockerLogsNotMounted'
   | 'EarlierFailure'
   // Autoscalers
   | 'MissingScaleTarget'

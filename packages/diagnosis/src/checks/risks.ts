@@ -10,6 +10,7 @@ import { mergeArguments, recreateCommands } from '../repairs/recreate.ts';
 import { singleReplicaCommands } from '../repairs/volumes.ts';
 import { listNames, namesOf, titleOf } from '../wording.ts';
 import { checkIgnoredSettings } from './ignored-settings.ts';
+import { checkLogCollector } from './log-collectors.ts';
 import { excludeNodes } from './node-rules.ts';
 
 /** Notes the settings of workloads that may be intended, but often explain a surprise. */
@@ -59,6 +60,7 @@ export function* checkRisks(view: ClusterView): Iterable<Fault> {
   for (const set of view.list('DaemonSet')) yield* checkCoverage(view, set);
   for (const set of [...view.list('StatefulSet'), ...view.list('DaemonSet')]) yield* checkManualUpdate(set);
   for (const set of view.list('StatefulSet')) yield* checkPartition(set);
+  for (const pod of view.list('Pod')) yield* checkLogCollector(view, pod);
   yield* checkEqualSelectors(view);
 }
 

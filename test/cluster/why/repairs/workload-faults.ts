@@ -1,13 +1,16 @@
+import { expect } from 'vitest';
 import { busybox } from '../collected/parts.ts';
 import { container, job, service, shell, sleeps, withMetadata, workload } from '../objects.ts';
 import { web } from '../set-ups/set-up.ts';
-import { passes, type Case, type FaultTable } from './steps.ts';
+import { problemsOf } from './run-repair.ts';
+import { passes, reports, type Case, type FaultTable } from './steps.ts';
 
 const quick = { container: shell('true') };
 /** Corrects the program of a CronJob for its later runs. */
 const endsAtOnce =
   'patch cronjob web --type=json -p ' +
   JSON.stringify([{ op: 'add', path: '/spec/jobTemplate/spec/template/spec/containers/0/command', value: ['true'] }]);
+const usesDocker = reports('nodes', { nodeInfo: { containerRuntimeVersion: 'docker://28.0.0' } });
 
 /** Faults of rollouts, Jobs and CronJobs. */
 export const workloadFaults = {
@@ -28,6 +31,18 @@ export const workloadFaults = {
   NoHeadlessService: { steps: [workload('StatefulSet', 'db', {}, { replicas: 2, serviceName: 'db' })] },
   'NoHeadlessService but one with an address': {
     steps: [workload('StatefulSet', 'db', {}, { replicas: 2, serviceName: 'db' }), service('db', 'db', 80)],
+  },
+  DockerLogsNotMounted: {
+    steps: [
+      web({
+        pod: { volumes: [{ name: 'logs', hostPath: { path: '/var/log' } }] },
+        container: { volumeMounts: [{ name: 'logs', mountPath: '/var/log' }] },
+      }),
+      passes('10s'),
+      usesDocker,
+    ],
+    // A simulated node may report its own runtime again, which would end the note too.
+    after: [passes('60s'), usesDocker, async ({ commands }) => expect(await problemsOf(commands)).toEqual([])],
   },
   RolloutPaused: { steps: [web({}, { paused: true })] },
   'RolloutStuck of a Deployment': {

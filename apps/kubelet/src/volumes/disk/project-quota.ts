@@ -86,7 +86,8 @@ function howToTurnOn(type: 'xfs' | 'ext4', mountPoint: string): string {
   if (mountPoint === '/')
     return 'Use a class whose nodePath is on a disk with project quotas, or one without enforceSize';
   if (type === 'xfs') return 'Unmount it, and mount it with the option prjquota';
-  return 'Unmount it, run "tune2fs -O project -Q prjquota" on its device, and mount it with the option prjquota';
+  // A kernel without the module cannot mount the disk after this change.
+  return 'Unmount it, run "modprobe quota_v2 && tune2fs -O project -Q prjquota DEVICE", and mount it with the option prjquota';
 }
 
 async function run(program: keyof typeof packages, args: string[], options: ProgramOptions = {}): Promise<string> {

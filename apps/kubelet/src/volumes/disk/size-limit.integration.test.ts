@@ -1,4 +1,5 @@
 // Real quotas need a kernel that has them, so test/install/vm/09-size-limits tests those.
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -45,10 +46,21 @@ test.each([
   ['btrfs', undefined, 'the file system at /disk is btrfs. Use a class'],
   ['xfs', undefined, 'the program xfs_quota is missing. Install the package xfsprogs'],
   ['xfs', 'OFF', 'project quotas are off on the xfs at /disk. Unmount it, and mount it with the option prjquota'],
-  ['ext4', 'OFF', 'project quotas are off on the ext4 at /disk. Unmount it, run "tune2fs'],
+  ['ext4', 'OFF', 'project quotas are off on the ext4 at /disk. Unmount it, run "modprobe'],
 ])('%s with the enforcement %s is refused with a remedy', async (type, enforcement, message) => {
   mockDisk(type, enforcement);
   await expect(applySizeLimit(dir, volume)).rejects.toThrow(`cannot enforce the size of the volume: ${message}`);
+});
+
+test('the remedy changes an ext4 only if the kernel could still mount it', async () => {
+  mockDisk('ext4', 'OFF');
+  mockProgram('tune2fs', 'echo changed');
+  const [, command = ''] = /run "(.*?)"/.exec((await applySizeLimit(dir, volume).catch(String)) ?? '') ?? [];
+  const runRemedy = () => spawnSync('/bin/sh', ['-c', command], { encoding: 'utf8', env: { PATH: dir } }).stdout;
+  mockProgram('modprobe', 'exit 1');
+  expect(runRemedy()).toBe('');
+  mockProgram('modprobe', '[ "$1" = quota_v2 ]');
+  expect(runRemedy()).toBe('changed\n');
 });
 
 test('a limit that cannot be read back is an error, although xfs_quota has succeeded', async () => {

@@ -52,6 +52,18 @@ describe.runIf(process.getuid?.() === 0)('a shared volume', () => {
     expect(await readFile(`${folder}.claim`, 'utf8')).toBe('shop/data\n');
   });
 
+  test('gets a folder for all users, even if mkdir lets a default ACL limit the mode', async () => {
+    await replaceProgram('mkdir', `PATH=\${PATH#*:}; mkdir "$@" && chmod 770 '${folder}'`);
+    await setUp();
+    expect((await stat(folder)).mode & 0o777).toBe(0o777);
+  });
+
+  test('keeps the mode of a folder that exists', async () => {
+    await mkdir(folder, { mode: 0o700 });
+    await setUp();
+    expect((await stat(folder)).mode & 0o777).toBe(0o700);
+  });
+
   test('gets no new folder after it was used', async () => {
     await expect(setUp('true')).rejects.toThrow('the volume was in use');
     expect(await readdir(`${dir}/export`)).toEqual([]);

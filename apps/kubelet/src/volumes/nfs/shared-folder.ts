@@ -19,7 +19,9 @@ export function createSharedFolder(folder: SharedFolder, claim: string, mountPoi
     // The file is not truncated, because another node can write the same text at the same time.
     const write = [`of=${path}.claim`, 'oflag=nofollow', 'conv=notrunc,fsync', 'status=none'];
     outputOf(await runOnNfs('dd', write, { ...options, input: `${claim}\n` }), failure);
-    outputOf(await runOnNfs('mkdir', ['-p', '-m', '0777', '--', path], options), failure);
+    const created = outputOf(await runOnNfs('mkdir', ['-p', '-v', '-m', '0777', '--', path], options), failure);
+    // With the Rust coreutils, a default ACL of the export limits the mode of `mkdir -m`.
+    if (created !== '') outputOf(await runOnNfs('chmod', ['a+rwx', '--', path], options), failure);
   });
 }
 

@@ -1,9 +1,11 @@
+import type { ChildProcess } from 'node:child_process';
 import { nfsFailureOf, nodes } from '@wherry/api';
 import { exportStatusOf, type SharedExport } from '@wherry/api/shared-export';
 import { ProgramError, runProgram } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { readSharedExport } from '../../add-ons/shared/export-status.ts';
 import type { Host } from '../../config/host.ts';
+import { unlessFailing } from '../../host/expected-errors.ts';
 import { finding, type Finding } from '../../host/finding.ts';
 import { findCompleteHost } from '../../host/host.ts';
 import { withHostClient } from '../../host/kubeconfigs/api-problem.ts';
@@ -14,7 +16,7 @@ import { orUnchecked } from './check-membership.ts';
 
 const check = 'shared volumes';
 const apiTimeoutMs = 8_000;
-const probeSeconds = 20;
+const probeTimeoutMs = 20_000;
 
 /** Prints the owner of a new folder on the export. The mount ends with the script's own mount namespace. */
 const probeScript = `mount --no-mtab -t nfs -o "$2" -- "$1" /tmp || exit
@@ -49,29 +51,21 @@ export async function missingNfsPrograms(paths: ClusterPaths): Promise<HostProgr
 }
 
 /** Mounts the export, and creates and removes a folder, as the kubelet does. */
-export async function probeExport(wanted: SharedExport, host: Pick<Host, 'nodeIp'>): Promise<Finding> {
+export async function probeExport(
+  wanted: SharedExport,
+  host: Pick<Host, 'nodeIp'>,
+  timeoutMs = probeTimeoutMs,
+): Promise<Finding> {
   const { server, path, node } = wanted;
   const source = `${server.includes(':') ? `[${server}]` : server}:${path}`;
   const options = `soft,retry=0,nosharecache${node === undefined ? '' : ',nfsvers=4.2'}`;
-  // timeout also kills mount.nfs, which is a child of mount.
-  const args = [
-    '--signal=KILL',
-    `${probeSeconds}`,
-    'unshare',
-    '--mount',
-    'sh',
-    '-c',
-    probeScript,
-    'sh',
-    source,
-    options,
-  ];
+  const args = ['unshare', '--mount', 'sh', '-c', probeScript, 'sh', source, options];
   const askNode = node && `run "wherry addon list", and "wherry doctor" on the node ${node}`;
   const failed = (problem: string, remedy: string): Finding =>
     finding(check, false, { problem: `${source} ${problem}`, remedy: askNode ?? remedy });
   const squashed = failed('does not let root own files, as with root_squash', 'export it with no_root_squash');
   try {
-    const owner = await runProgram('timeout', args, { env: { LC_ALL: 'C' } });
+    const owner = await runProgram('setsid', args, { env: { LC_ALL: 'C' }, timeoutMs, input: killGroupWithLeader });
     return owner.trim() === '0' ? finding(check, true, { found: source }) : squashed;
   } catch (error) {
     if (!(error instanceof ProgramError)) throw error;
@@ -88,6 +82,15 @@ export async function probeExport(wanted: SharedExport, host: Pick<Host, 'nodeIp
         return failed(`cannot be used: ${error.detail.split('\n', 1)[0]}`, allow);
     }
   }
+}
+
+/** mount.nfs is a child of mount, and must end with it. `timeout` of the Rust coreutils would leave it running. */
+function killGroupWithLeader(leader: ChildProcess): void {
+  leader.stdin?.end();
+  leader.once('exit', () => {
+    const { pid, killed } = leader;
+    if (killed && pid !== undefined) unlessFailing(['ESRCH'], () => process.kill(-pid, 'SIGKILL'));
+  });
 }
 
 function programsFor({ node }: SharedExport, { nodeName }: Host): HostProgram[] {

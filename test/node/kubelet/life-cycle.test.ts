@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { pods, type Container, type ContainerStatus, type Pod } from '@wherry/api';
+import { events, pods, type Container, type ContainerStatus, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { runtimeUnderTest } from '../../harness/node/containerd.ts';
 import { netns, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
@@ -31,6 +31,30 @@ const isRunning = (pod: Pod): boolean => statusOf(pod)?.state?.running !== undef
 const conditionOf = ({ status }: Pod, type: string) => status?.conditions?.find((one) => one.type === type)?.status;
 const idsOf = (pod: string, container?: string): Promise<string[]> =>
   node.runtime.ids({ pod, all: true, ...(container && { container }) });
+
+test('pods that are deleted while they wait for the runtime start no container, and leave none', async () => {
+  const names = Array.from({ length: 12 }, (_, index) => `unwanted-${index}`);
+  const api = node.client.resource(pods);
+  node.runtime.signal('SIGSTOP');
+  try {
+    for (const name of names) await node.create(name, {});
+    for (const name of names) await node.pod(name, ({ status }) => status?.startTime !== undefined);
+    for (const name of names) await api.delete(name, { namespace });
+    // The kubelet receives this pod after the deletions.
+    await node.create('wanted', {});
+    await node.pod('wanted', ({ status }) => status?.startTime !== undefined);
+  } finally {
+    node.runtime.signal('SIGCONT');
+  }
+  await node.pod('wanted', isRunning);
+  for (const name of names) {
+    await eventually(() => expect(api.get(name, { namespace })).rejects.toThrow('not found'));
+    expect(await idsOf(name)).toEqual([]);
+  }
+  const { items } = await node.client.resource(events).list({ namespace });
+  const unwanted = items.filter(({ involvedObject }) => names.includes(involvedObject.name ?? ''));
+  expect(unwanted.filter(({ type, reason }) => type === 'Warning' || reason === 'Started')).toEqual([]);
+});
 
 test.skipIf(runtimeUnderTest === 'containerd-1.7')(
   'a pod waits for the slow pull of its image volume, and the kubelet serves other pods meanwhile',

@@ -30,7 +30,7 @@ export class LiveApiservers {
       try {
         await this.#storage.keepAliveLease(this.#lease);
       } catch (error) {
-        if (!(error instanceof StorageError) || error.code !== 'lease-not-found') throw error;
+        if (!hasExpired(error)) throw error;
         this.#lease = 0;
       }
     }
@@ -57,10 +57,17 @@ export class LiveApiservers {
   async leave(): Promise<void> {
     const lease = this.#lease;
     this.#lease = 0;
-    if (lease !== 0) await this.#storage.revokeLease(lease);
+    if (lease === 0) return;
+    await this.#storage.revokeLease(lease).catch((error: unknown) => {
+      if (!hasExpired(error)) throw error;
+    });
   }
 
   #key(): string {
     return `${prefix}${this.#self.ip}:${this.#self.port}`;
   }
+}
+
+function hasExpired(error: unknown): boolean {
+  return error instanceof StorageError && error.code === 'lease-not-found';
 }

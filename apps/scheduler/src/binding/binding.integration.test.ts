@@ -1,6 +1,6 @@
-import { conflict, notFound, timeout } from '@wherry/apimachinery';
+import { conflict, notFound, statusError, timeout } from '@wherry/apimachinery';
 import { declaredNodeFeatures, type Pod } from '@wherry/api';
-import { createLogger } from '@wherry/daemon';
+import { createLogger, type Logger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { eventually } from '@wherry/harness/wait';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
@@ -16,6 +16,7 @@ let evicted: Promise<void>;
 let marked: Promise<void>;
 /** The message of the last condition. */
 let lastMessage: string;
+let log: Logger;
 let scheduler: Scheduler;
 let stop: AbortController;
 let running: Promise<void>;
@@ -25,7 +26,7 @@ beforeEach(() => {
   calls = [];
   evicted = Promise.resolve();
   marked = Promise.resolve();
-  const log = createLogger('test');
+  log = createLogger('test');
   log.level = 'silent';
   const bind = async (pod: Pod, nodeName: string, signal: AbortSignal): Promise<void> => {
     calls.push(`bind ${pod.metadata.name} ${nodeName}`);
@@ -306,3 +307,14 @@ async function rejectWithSlowWrites(count: number): Promise<() => void> {
 function countOf(prefix: string): number {
   return calls.filter((call) => call.startsWith(prefix)).length;
 }
+
+test.for([
+  { cause: 'NamespaceTerminating', warnings: 0 },
+  { cause: 'FieldValueForbidden', warnings: 1 },
+])('a binding that is refused with $cause logs $warnings warnings', async ({ cause, warnings }) => {
+  const warn = vi.spyOn(log, 'warn');
+  outcomes.push(statusError(403, 'Forbidden', 'refused', { causes: [{ reason: cause, message: 'refused' }] }));
+  scheduler.changes.setPod(undefined, podFixture({ name: 'p' }));
+  await eventually(() => expect(calls).toContain('error'));
+  expect(warn).toHaveBeenCalledTimes(warnings);
+});

@@ -111,6 +111,7 @@ type OwnReason =
   | 'ManualUpdate'
   | 'OrderedStart'
   | 'NoHeadlessService'
+  | 'DockerLogsNotMounted'
   | 'EarlierFailure'
   // Autoscalers
   | 'MissingScaleTarget'

@@ -33,7 +33,14 @@ import { joinEndpoint, hostAdminClient, labelControlPlane, updateClusterInfo } f
 import { beginSetup, startDaemons } from '../steps/start-daemons.ts';
 import { waitForNode } from '../steps/start-node.ts';
 import { findOtherControlPlanes } from './living-cluster.ts';
-import { replaceStore, startReplacedStore, stopControllers, type StoreData, retireStores } from './replace-store.ts';
+import {
+  lostNodesAdvice,
+  replaceStore,
+  startReplacedStore,
+  stopControllers,
+  type StoreData,
+  retireStores,
+} from './replace-store.ts';
 
 /** A process that exits frees its memory before it releases its lock of the store. */
 const untilUnlocked = {
@@ -68,13 +75,11 @@ export async function recover(paths: ClusterPaths, found: Host, options: Recover
   }
   await startReplacedStore(paths, host, { home: options.home, former, servers });
   if (!setupOf(host).hasOtherHosts) return '\nThe cluster is recovered.\n';
-  const names = lost.flatMap(({ name }) => (name === '' ? [] : [shellWord(name)]));
   return `
 The cluster is recovered. This host is its only control plane, ${host.nodeName}.
-  to replace the pods of the lost hosts:       kubectl delete node --ignore-not-found -- ${names.join(' ')}
   on a lost control plane that returns:        wherry recover --from=${host.nodeIp}
   on a worker that is not Ready in a minute:   wherry join ${shellWord(joinEndpoint(host.cluster, host.nodeIp))}
-`;
+${await lostNodesAdvice(paths, host)}`;
 }
 
 /** @throws {CliError} if the cluster needs no recovery, or another host is the better survivor */

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { nodes } from '@wherry/api';
+import { leases, nodes } from '@wherry/api';
 import { hostOfUrl, shellWord } from '@wherry/basics';
 import { restoreStore } from '@wherry/store/backup';
 import { waitForSignature } from '../../certs/bootstrap/cluster-info.ts';
@@ -20,6 +20,7 @@ import { keptPath, moveFolder, setStoreAside } from '../../store/move-store.ts';
 import { firstControlPlane, startFirstControlPlane } from '../create/init.ts';
 import { up } from '../create/up.ts';
 import { hostAdminClient } from '../steps/start-control-plane.ts';
+import { findLostNodes } from './lost-nodes.ts';
 
 /** More revisions than a cluster writes after a backup. */
 const skippedRevisions = 1_000_000_000;
@@ -117,13 +118,14 @@ export async function startReplacedStore(
   await new Progress().step('controllers', () => waitForSignature(admin, token));
 }
 
-/** Returns advice about the other control planes of a restored cluster, whose pods would be missing for five minutes. */
+/** Returns advice about the lost control planes of a restored cluster, whose pods would be missing for five minutes. */
 export async function lostNodesAdvice(paths: ClusterPaths, { nodeName }: Host): Promise<string> {
   await using admin = hostAdminClient(paths);
   const { items } = await admin.resource(nodes).list({ labelSelector: controlPlaneLabel });
-  const names = items.map(({ metadata }) => metadata.name).filter((name) => name !== nodeName);
+  const others = items.map(({ metadata }) => metadata.name).filter((name) => name !== nodeName);
+  const names = await findLostNodes(admin.resource(leases), others);
   if (names.length === 0) return '';
-  return `Delete the Nodes of the hosts that are lost, so that their pods, such as those of the DNS, are replaced:
+  return `These hosts do not report. If they are lost, delete their Nodes, so that their pods, such as those of the DNS, are replaced:
   kubectl delete node --ignore-not-found -- ${names.map(shellWord).join(' ')}
 `;
 }

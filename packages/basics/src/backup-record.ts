@@ -8,6 +8,8 @@ export const backupRecordName = 'scheduled-backup.json';
 export interface BackupRecord {
   version: 1;
   succeededAtMs?: number | undefined;
+  /** The time of the latest backup, if the owner's command has taken its file out of the directory. */
+  movedBackupMs?: number | undefined;
   /** The failure of the last attempt. With `isPartial`, the file is saved and copied, but lacks volumes. */
   failure?: { atMs: number; message: string; isPartial?: boolean } | undefined;
   /** The first warnings of the latest backup. */

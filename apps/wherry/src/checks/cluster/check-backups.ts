@@ -5,13 +5,14 @@ import { goneDirectoryProblem } from '@wherry/store/backup-directory';
 import { makesArchives } from '../../config/backup-settings.ts';
 import type { Host } from '../../config/host.ts';
 import type { DaemonManager } from '../../daemons/managers/daemon-manager.ts';
+import type { LockHolder } from '../../host/files/host-lock.ts';
 import { listLocalVolumes } from '../../host/files/local-volumes.ts';
 import { findCompleteHost } from '../../host/host.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import {
   type BackupSchedule,
+  findRunningBackup,
   findScheduledBackups,
-  isBackupRunning,
   scheduleOf,
   unusedDirectoryWarning,
 } from '../../store/backups/schedule.ts';
@@ -19,6 +20,19 @@ import { hasStateFolder } from '../files/damaged-records.ts';
 
 /** Time for which a backup may be late, for example because the store is large. */
 const graceMs = 600_000;
+/** Time by which a running backup may take longer than the one before, unless the interval is shorter. */
+const maxOverrunMs = 3_600_000;
+/** Time after which a running backup counts as stuck, unless the interval is shorter. */
+const maxRunMs = 6 * 3_600_000;
+
+interface Activity {
+  /** Time of the latest file, whose run may not have finished. */
+  fileMs: number | undefined;
+  running: LockHolder | undefined;
+  /** Start of the daemons. */
+  startedMs: number | undefined;
+  nowMs: number;
+}
 
 export interface BackupHealth {
   member: string;
@@ -45,14 +59,16 @@ export async function checkBackups(
   const host = findCompleteHost(paths);
   const schedule = host && scheduleOf(paths, host);
   if (host === undefined || schedule === undefined) return [];
-  const { member, directory, intervalMs } = schedule;
+  const { member, directory } = schedule;
   const hasKeys = makesArchives(schedule);
   const backups = await findScheduledBackups(directory, member, hasKeys);
   const [latest] = backups;
   const [firstDaemon] = await services.list();
   const startedMs = firstDaemon?.startedAt?.getTime();
-  const times = { latestMs: latest?.atMs, startedMs, intervalMs, nowMs: now.getTime() };
-  const late = isBackupRunning(paths) ? undefined : lateBackupProblem(times);
+  const running = findRunningBackup(paths);
+  const nowMs = now.getTime();
+  // Times in the future come from a wrong clock.
+  const fileMs = backups.find(({ atMs }) => atMs <= nowMs)?.atMs;
   const health: BackupHealth = {
     member,
     directory,
@@ -60,8 +76,8 @@ export async function checkBackups(
     count: backups.length,
     latest: latest && new Date(latest.atMs),
     sizeBytes: latest && statSync(join(directory, latest.name)).size,
-    ...explain(paths, schedule, late),
-    note: notesOn(paths, host, schedule).join('\n') || undefined,
+    ...explain(paths, schedule, { fileMs, running, startedMs, nowMs }),
+    note: notesOn(paths, host, schedule, running).join('\n') || undefined,
   };
   return [health];
 }
@@ -73,7 +89,7 @@ export function missingDataProblem(paths: ClusterPaths): string | undefined {
   return `${paths.state} lacks the files of this host. Mount its disk`;
 }
 
-function notesOn(paths: ClusterPaths, host: Host, schedule: BackupSchedule): string[] {
+function notesOn(paths: ClusterPaths, host: Host, schedule: BackupSchedule, running?: LockHolder): string[] {
   const notes = [unusedDirectoryWarning(paths, host)];
   if (!makesArchives(schedule)) {
     const remedy = `To add them, run: ${commandFor(paths, 'settings set backup.keys=true')}`;
@@ -83,25 +99,57 @@ function notesOn(paths: ClusterPaths, host: Host, schedule: BackupSchedule): str
   }
   const { warnings = [] } = readBackupRecord(paths.kubeletRoot) ?? {};
   if (warnings.length > 0) notes.push(`Warnings of the latest backup: ${warnings.join('. ')}`);
+  if (running !== undefined) notes.push(`A ${describeRun(running)}`);
   return notes.filter((note) => note !== undefined);
 }
 
 function explain(
   paths: ClusterPaths,
   schedule: BackupSchedule,
-  late?: string,
+  activity: Activity,
 ): Pick<BackupHealth, 'problem' | 'remedy'> {
   const missingDisk = missingDataProblem(paths) ?? goneDirectoryProblem(schedule);
   if (missingDisk !== undefined) return { problem: missingDisk };
   const again = `run "${commandFor(paths, 'backup --scheduled')}"`;
+  const { running } = activity;
+  const late = unfinishedProblem(paths, schedule, activity);
   const failure = readBackupRecord(paths.kubeletRoot)?.failure;
-  if (failure !== undefined)
+  const failed = failure && `the last backup failed: ${new Date(failure.atMs).toISOString()} ${failure.message}`;
+  if (running !== undefined && late !== undefined)
     return {
-      problem: `the last backup failed: ${new Date(failure.atMs).toISOString()} ${failure.message}`,
-      remedy: `remove that cause, and ${again}`,
+      problem: failed === undefined ? late : `${late}; ${failed}`,
+      remedy: `wait for the running backup or restore. If it is stuck, end it with "kill ${running.pid}", and ${again}`,
     };
+  if (failed !== undefined) return { problem: failed, remedy: `remove that cause, and ${again}` };
   if (late === undefined) return { problem: undefined };
   return { problem: late, remedy: `${again}, which makes one or names the cause` };
+}
+
+/** A file alone is no finished backup: its run may be stuck, or may have been killed before the owner's command. */
+function unfinishedProblem(
+  paths: ClusterPaths,
+  { command, intervalMs }: BackupSchedule,
+  { fileMs, running, startedMs, nowMs }: Activity,
+): string | undefined {
+  const { succeededAtMs, movedBackupMs, failure } = readBackupRecord(paths.kubeletRoot) ?? {};
+  const finishedMs = failure?.isPartial ? failure.atMs : succeededAtMs;
+  const times = { startedMs, intervalMs, nowMs };
+  if (running !== undefined) {
+    if (nowMs - running.sinceMs > Math.min(intervalMs, maxRunMs) + graceMs) return `a ${describeRun(running)}`;
+    return lateBackupProblem({
+      ...times,
+      latestMs: finishedMs ?? fileMs,
+      overrunMs: Math.min(intervalMs, maxOverrunMs),
+    });
+  }
+  if (command !== undefined && fileMs !== undefined && (finishedMs ?? 0) < fileMs)
+    return `the latest backup is saved, but ${command} has not finished for it`;
+  const savedMs = Math.max(fileMs ?? 0, movedBackupMs ?? 0);
+  return lateBackupProblem({ ...times, latestMs: Math.min(savedMs, finishedMs ?? savedMs) });
+}
+
+function describeRun({ sinceMs }: LockHolder): string {
+  return `backup or a restore of volumes has been running since ${new Date(sinceMs).toISOString()}`;
 }
 
 /** Returns an error if a backup is overdue. The time in which the apiserver was stopped does not count. */
@@ -110,9 +158,11 @@ export function lateBackupProblem(times: {
   startedMs: number | undefined;
   intervalMs: number;
   nowMs: number;
+  /** Additional time for a backup that is running. */
+  overrunMs?: number;
 }): string | undefined {
-  const { latestMs, startedMs, intervalMs, nowMs } = times;
+  const { latestMs, startedMs, intervalMs, nowMs, overrunMs = 0 } = times;
   const sinceMs = Math.max(latestMs ?? 0, startedMs ?? nowMs);
-  if (nowMs - sinceMs <= intervalMs + graceMs) return undefined;
+  if (nowMs - sinceMs <= intervalMs + graceMs + overrunMs) return undefined;
   return `no backup since ${new Date(sinceMs).toISOString()}, but one is due every ${Math.round(intervalMs / 60_000)} minutes`;
 }

@@ -1,4 +1,4 @@
-import { existsSync, linkSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, linkSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { poll, temporaryPath } from '@wherry/basics';
 import { CliError } from '@wherry/command-line/errors';
@@ -32,6 +32,18 @@ export function isHostLocked(paths: ClusterPaths): boolean {
 
 export function isFileLocked(path: string): boolean {
   return isRunning(readFileIfExists(path));
+}
+
+export interface LockHolder {
+  pid: number;
+  sinceMs: number;
+}
+
+export function findLockHolder(path: string): LockHolder | undefined {
+  const holder = readFileIfExists(path);
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (holder === undefined || stats === undefined || !isRunning(holder)) return undefined;
+  return { pid: Number.parseInt(holder, 10), sinceMs: stats.mtimeMs };
 }
 
 function isRunning(holder: string | undefined): boolean {

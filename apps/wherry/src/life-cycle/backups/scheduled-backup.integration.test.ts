@@ -6,9 +6,10 @@ import { writeProgress } from '../../certs/rotation/host-progress.ts';
 import { stages } from '../../certs/rotation/stages.ts';
 import { checkBackups } from '../../checks/cluster/check-backups.ts';
 import { writeHost } from '../../host/host.ts';
-import { isBackupDue, nextBackupMs } from '../../store/backups/schedule.ts';
+import { isBackupDue, nextBackupMs, scheduleOf } from '../../store/backups/schedule.ts';
 import { HostWithVolumes } from '../../testing/host-with-volumes.ts';
 import { openDirectoryForKeys } from './backup-directory.ts';
+import { runScheduledBackup } from './scheduled-backup.ts';
 
 let host: HostWithVolumes;
 let volume: string;
@@ -102,6 +103,15 @@ test('a rotation of keys causes one backup at its end, and does not pause the sc
     expect(await isDue('01T10')).toBe(stage === stages.drop);
     expect(await isDue('02T08')).toBe(true);
   }
+});
+
+test('the last copy of a missing volume stays after backup.volumes is turned off', async () => {
+  await backUp('01T08');
+  host.sh(`rm -r ${volume}`);
+  vi.setSystemTime(dateOf('02T08'));
+  const schedule = { ...scheduleOf(host.paths, host.record)!, keys: true, volumes: false, retention: 1 };
+  await runScheduledBackup(host.paths, host.record, schedule);
+  expect(savedTimes()).toEqual(['01T08', '02T08']);
 });
 
 test('the other volumes are saved without one that fails, whose last copy stays', async () => {

@@ -1,9 +1,10 @@
-import { createReadStream } from 'node:fs';
+import { createReadStream, existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { VolumeRecord } from '@wherry/api';
 import { checkOnlyRootCanWrite, type ProgramError, readBackupRecord, runProgram } from '@wherry/basics';
 import { addBackup, identifyCluster, snapshotStatus } from '@wherry/store/backup';
+import { findBackupsOfMember } from '@wherry/store/backup-files';
 import { findReplacementProblems } from '../../checks/check-restart.ts';
 import { missingDataProblem } from '../../checks/cluster/check-backups.ts';
 import { makesArchives } from '../../config/backup-settings.ts';
@@ -11,7 +12,7 @@ import { controlPlanesOf, type Host } from '../../config/host.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { listDepartedVolumes } from '../../host/files/local-volumes.ts';
+import { listDepartedVolumes, listLocalVolumes } from '../../host/files/local-volumes.ts';
 import { Progress } from '../../host/progress.ts';
 import { readManifest, readStoreSnapshot, verifyBackup } from '../../store/backups/archive.ts';
 import { makeBackup, makeVolumeBackup, type VolumeSource } from '../../store/backups/make-backup.ts';
@@ -49,6 +50,8 @@ export async function runScheduledBackup(
     // The command may move the file away.
     const manifest = makesArchives(schedule) ? await readManifest(path) : undefined;
     if (schedule.command !== undefined) await runCommand(schedule.command, path);
+    const [moved] = existsSync(path) ? [] : findBackupsOfMember(schedule.member, [basename(path)]);
+    await writeBackupRecord(paths, { movedBackupMs: moved?.atMs });
     const outcome = existing === undefined ? hooks : readBackupRecord(paths.kubeletRoot);
     const failures = describeFailures(manifest?.omitted ?? [], outcome?.postFailures ?? []);
     isPartial = failures !== '';
@@ -99,7 +102,9 @@ async function addArchive(
 ): Promise<string> {
   const { directory } = schedule;
   const reservedBytes = source.volumes.length > 0 ? bytesReservedForPods(paths, directory) : 0;
-  const needed = await findLastCopies(schedule, [...source.omitted, ...listDepartedVolumes(paths)]);
+  // Without backup.volumes, a missing volume is not among the omitted ones.
+  const missing = listLocalVolumes(paths).filter(({ path }) => !existsSync(path));
+  const needed = await findLastCopies(schedule, [...source.omitted, ...missing, ...listDepartedVolumes(paths)]);
   const rotation = { ...schedule, reservedBytes, needed };
   if (host.role === 'worker') {
     const readAuthority = async (path: string) => (await readManifest(path))?.authority;

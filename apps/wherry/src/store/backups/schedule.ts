@@ -8,7 +8,7 @@ import { type HostBackup, makesArchives } from '../../config/backup-settings.ts'
 import { controlPlanesOf, type Host } from '../../config/host.ts';
 import { healthProblem } from '../../daemons/managers/health.ts';
 import { unlessFailing } from '../../host/expected-errors.ts';
-import { isFileLocked, lockFile } from '../../host/files/host-lock.ts';
+import { findLockHolder, isFileLocked, lockFile, type LockHolder } from '../../host/files/host-lock.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { isBackupFile } from './backup-head.ts';
 
@@ -97,6 +97,11 @@ export function isBackupRunning(paths: ClusterPaths): boolean {
   return isFileLocked(lockPath(paths));
 }
 
+/** Returns the process that makes a scheduled backup or restores volumes. */
+export function findRunningBackup(paths: ClusterPaths): LockHolder | undefined {
+  return findLockHolder(lockPath(paths));
+}
+
 export async function isBackupDue(paths: ClusterPaths, host: Host, now: Date): Promise<boolean> {
   return (await findDueBackup(paths, host, now)) !== undefined;
 }
@@ -149,19 +154,21 @@ async function planBackup(
   nowMs: number,
 ): Promise<{ atMs: number; existing?: string }> {
   const { directory, member, intervalMs, command } = schedule;
-  const { failure, succeededAtMs = 0 } = readBackupRecord(paths.kubeletRoot) ?? {};
+  const { failure, succeededAtMs = 0, movedBackupMs } = readBackupRecord(paths.kubeletRoot) ?? {};
   // Backups that are older than the authority on this host may belong to an earlier cluster, or have its old keys. A
   // rotation changes the file several times, and only the last change counts.
   const setUpMs = isRotating(paths) ? 0 : changedMs(join(paths.pki, 'ca.crt'));
   const backups = await findScheduledBackups(directory, member, makesArchives(schedule));
   // File names have whole seconds. Times in the future come from a wrong clock, and are ignored.
   const isAfterSetUp = (atMs: number): boolean => atMs + 1_000 > setUpMs || setUpMs > nowMs;
-  const latest = backups.find(({ atMs }) => atMs <= nowMs && isAfterSetUp(atMs));
+  const moved = movedBackupMs === undefined ? [] : [{ name: undefined, atMs: movedBackupMs }];
+  const made = [...backups, ...moved].sort((a, b) => b.atMs - a.atMs);
+  const latest = made.find(({ atMs }) => atMs <= nowMs && isAfterSetUp(atMs));
   if (latest === undefined || latest.atMs + intervalMs <= nowMs) return { atMs: nowMs };
   const regular = { atMs: latest.atMs + intervalMs };
   // One volume must not make the host save and copy all others over and over.
   if (failure?.isPartial && failure.atMs >= latest.atMs) return regular;
-  if (command !== undefined && succeededAtMs < latest.atMs)
+  if (command !== undefined && latest.name !== undefined && succeededAtMs < latest.atMs)
     return { atMs: nowMs, existing: join(directory, latest.name) };
   return failure === undefined ? regular : { atMs: nowMs };
 }

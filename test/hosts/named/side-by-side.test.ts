@@ -194,6 +194,8 @@ test('a worker is added, and a worker is drained and removed', async () => {
   expect(await wherryOk('node', 'add', 'one')).toBe('node/one-4 added\n');
   const writer = await one('get', 'pods', '-l', 'app=writer', '-o', 'jsonpath={.items[0].spec.nodeName}');
   const removed = writer === 'one-2' ? 'one-3' : 'one-2';
+  const preview = await wherryOk('node', 'remove', writer, '--delete-volumes', '--dry-run');
+  expect(preview).toMatch(/volumes would be deleted:\n.* claim default\/kept\n/);
   expect(await wherryOk('node', 'remove', removed)).toBe(`node/${removed} removed\n`);
   expect((await one('get', 'nodes', '-o', 'name')).split('\n')).toEqual(['node/one-1', `node/${writer}`, 'node/one-4']);
   expect(readdirSync('/var/lib/wherry-clusters/one')).not.toContain(removed);
@@ -222,6 +224,8 @@ test('the taints follow the nodes that have changed while the API did not work',
 });
 
 test('down removes one cluster and nothing else', async () => {
+  for (const command of [['reset'], ['down'], ['down', '--name=one']])
+    expect(await wherryOk(...command, '--delete-volumes', '--dry-run')).toContain('would be deleted');
   expect(await wherryOk('down', '--name=two')).toBe('');
   expect(await ok(kubectl, ['config', 'get-contexts', '-o', 'name'])).toBe('wherry\nwherry-one\nwherry-work\n');
   expect(await ok(kubectl, ['config', 'current-context'])).toBe('wherry\n');

@@ -1,6 +1,6 @@
 import { bool, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { withPlainErrors } from '../../checks/host-checks.ts';
-import { down } from '../../life-cycle/remove/tear-down.ts';
+import { down, previewDown } from '../../life-cycle/remove/tear-down.ts';
 
 export const downCommand: CommandSpec = defineCommand({
   name: 'down',
@@ -20,6 +20,7 @@ With --name, only the cluster of this name is removed. Without it, all named clu
       'Keep the certificates and all API objects, so that the next "wherry up" continues with this cluster',
     ),
     'delete-volumes': bool('Delete the data of PersistentVolumes as well'),
+    'dry-run': bool('Only print what would be deleted and kept'),
   },
   run: async ({ flags, args, changed, out }) => {
     // `wherry down dev` must not remove the cluster without a name.
@@ -27,9 +28,13 @@ With --name, only the cluster of this name is removed. Without it, all named clu
       throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}; to remove a named cluster, use --name`);
     const { 'keep-data': keepData, 'delete-volumes': deleteVolumes } = flags;
     if (keepData && deleteVolumes) throw new UsageError('--keep-data and --delete-volumes cannot be used together');
-    if (!changed('name')) return down({ home: flags.home || undefined, keepData, deleteVolumes });
+    if (!changed('name')) {
+      const options = { home: flags.home || undefined, keepData, deleteVolumes };
+      return flags['dry-run'] ? out(previewDown(options)) : down(options);
+    }
     if (flags.home !== '') throw new UsageError('--home and --name cannot be used together');
-    const { downNamed } = await import('../../life-cycle/named-clusters/down-named.ts');
-    out(await withPlainErrors(() => downNamed({ name: flags.name, keepData, deleteVolumes })));
+    const { downNamed, previewDownNamed } = await import('../../life-cycle/named-clusters/down-named.ts');
+    const run = flags['dry-run'] ? previewDownNamed : downNamed;
+    out(await withPlainErrors(async () => run({ name: flags.name, keepData, deleteVolumes })));
   },
 });

@@ -16,6 +16,7 @@ import { wherryCommandLine } from '../../host/processes/processes.ts';
 import { requireRoot } from '../../host/requirements.ts';
 import {
   addNode,
+  previewNodeRemoval,
   removeNode,
   requireRunning,
   setConnected,
@@ -55,9 +56,14 @@ const removeCommand = defineCommand({
   description: `Drain a node, and remove it from its cluster and from this machine. A control plane also leaves the store.
 
 A node that is stopped or disconnected is not drained. The data of PersistentVolumes is kept, and its directories are listed.`,
-  flags: { 'delete-volumes': bool('Delete the data of PersistentVolumes as well') },
-  run: async ({ args, flags, path, out }) =>
-    out(await changeNode(path, args, (cluster, node) => removeNode(cluster, node, flags['delete-volumes']))),
+  flags: {
+    'delete-volumes': bool('Delete the data of PersistentVolumes as well'),
+    'dry-run': bool('Only print what would be deleted and kept'),
+  },
+  run: async ({ args, flags, path, out }) => {
+    const remove = flags['dry-run'] ? previewNodeRemoval : removeNode;
+    out(await changeNode(path, args, (cluster, node) => remove(cluster, node, flags['delete-volumes'])));
+  },
 });
 
 const listCommand = defineCommand({

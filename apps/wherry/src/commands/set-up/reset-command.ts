@@ -2,7 +2,7 @@ import { bool, type CommandSpec, defineCommand, type Io, string } from '@wherry/
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
-import { reset } from '../../life-cycle/remove/reset.ts';
+import { previewReset, reset } from '../../life-cycle/remove/reset.ts';
 import { givenRuntime, runtimeFlags } from '../flags.ts';
 import { confirm } from '../output.ts';
 
@@ -25,17 +25,22 @@ The Node object stays in the cluster. Delete it with "kubectl delete node NAME".
     force: bool('Reset the host without prompting for confirmation', false, { short: 'f' }),
     yes: bool('Do not ask for confirmation (same as --force)', false, { short: 'y' }),
     'delete-volumes': bool('Delete the data of PersistentVolumes as well'),
+    'dry-run': bool('Only print what would be deleted and kept'),
     ...runtimeFlags,
     home: string('Directory of the cluster, if "init" or "join" was run with --home'),
   },
-  run: async ({ flags, io }) => {
+  run: async ({ flags, io, out }) => {
     requireRoot('wherry reset');
     const paths = clusterPaths(flags.home || undefined);
-    if (!flags.force && !flags.yes) await confirmReset(io, paths.home, flags['delete-volumes']);
-    const runtimeEndpoint = givenRuntime(flags);
-    await withPlainErrors(() =>
-      reset({ paths, customHome: flags.home !== '', runtimeEndpoint, deleteVolumes: flags['delete-volumes'] }),
-    );
+    const options = {
+      paths,
+      customHome: flags.home !== '',
+      runtimeEndpoint: givenRuntime(flags),
+      deleteVolumes: flags['delete-volumes'],
+    };
+    if (flags['dry-run']) return out(await withPlainErrors(async () => previewReset(options)));
+    if (!flags.force && !flags.yes) await confirmReset(io, paths.home, options.deleteVolumes);
+    await withPlainErrors(() => reset(options));
   },
 });
 

@@ -55,12 +55,13 @@ async function unmount({ id, path }: MountEntry): Promise<void> {
 /**
  * Removes a file or folder. If the path is a mount point or a link, for example to a data disk, only its contents are
  * removed. Other file systems that are mounted below it are kept, with the folders that lead to them.
+ * @param kept the real paths of other files to keep
  */
-export function removeFolder(path: string): void {
+export function removeFolder(path: string, kept: readonly string[] = []): void {
   const real = realPathOf(path);
   if (real === undefined || !lstatSync(real).isDirectory()) return rmSync(path, { force: true });
   const mounts = mountPoints();
-  emptyFolder(real, mounts);
+  emptyFolder(real, [...mounts, ...kept]);
   if (!lstatSync(path).isSymbolicLink()) removeIfEmpty(real, mounts);
 }
 
@@ -84,6 +85,11 @@ function emptyFolder(folder: string, mounts: readonly string[]): void {
     if (mounts.some((mount) => mount.startsWith(`${path}/`))) emptyFolder(path, mounts);
     else rmSync(path, { recursive: true, force: true });
   }
+}
+
+/** Returns whether `path` is `folder` or below it. */
+export function isWithin(path: string, folder: string): boolean {
+  return path === folder || path.startsWith(`${folder}/`);
 }
 
 export function isLink(path: string): boolean {

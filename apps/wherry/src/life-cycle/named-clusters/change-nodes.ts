@@ -9,6 +9,7 @@ import { readHost, requireHost } from '../../host/host.ts';
 import { runWherry } from '../../host/processes/processes.ts';
 import { Progress } from '../../host/progress.ts';
 import { leaveStore, leavingMember } from '../../store/leave-store.ts';
+import { formatDryRun } from '../remove/dry-run.ts';
 import { removeFromClusterInfo } from '../remove/reset.ts';
 import { formatLeftovers } from '../remove/volume-data.ts';
 import { machineNumber } from '../virtual-hosts/fabric.ts';
@@ -17,9 +18,16 @@ import type { LocalNode } from './local-node.ts';
 import { kubeconfigOf, type NamedCluster } from './named-cluster.ts';
 import { addTaint, outOfService, removeTaint } from './node-objects.ts';
 import { countControlPlanes, memoryProblems, planNextNode } from './plan.ts';
-import { clearDisk } from './remove-disk.ts';
+import { clearDisk, findFilesOnDisk } from './remove-disk.ts';
 import { startNodes, thisInstallation } from './start-nodes.ts';
-import { electionMs, explainApiDown, findWorkingPlane, hasQuorum, requireWorkingPlane } from './working-api.ts';
+import {
+  checkWorkingPlanes,
+  electionMs,
+  explainApiDown,
+  findWorkingPlane,
+  hasQuorum,
+  requireWorkingPlane,
+} from './working-api.ts';
 
 // The functions of this file need the lock of the cluster, and return the text for the user.
 
@@ -65,14 +73,7 @@ export async function setConnected(cluster: NamedCluster, record: NodeRecord, is
 export async function removeNode(cluster: NamedCluster, record: NodeRecord, deleteVolumes: boolean): Promise<string> {
   const node = cluster.node(record);
   const { name } = cluster.record;
-  const others = cluster.record.nodes.filter((one) => one !== record);
-  if (countControlPlanes(others.filter(({ hasJoined }) => hasJoined)) === 0)
-    throw new CliError(
-      `${node.name} is the only control plane; "wherry down --name ${name}" removes the whole cluster`,
-    );
-  // The disk is cleared only if another control plane has shown that it has the store.
-  const plane = await requireWorkingPlane(cluster, electionMs, record);
-  await checkRemainingMajority(cluster, record);
+  const plane = (await cluster.routeApiAmong(await checkRemoval(cluster, record)))!;
   await using admin = cluster.adminClient(plane);
   const progress = new Progress();
   if (record.hasJoined && (await node.state()) === 'running' && (await findNode(admin, node.name)) !== undefined)
@@ -95,9 +96,22 @@ export async function removeNode(cluster: NamedCluster, record: NodeRecord, dele
   await node.host.powerOff();
   if (members.length > 0) await progress.step('cluster-info', () => removeFromClusterInfo(plane.paths, host, members));
   if ((await findNode(admin, node.name)) !== undefined) await admin.resource(nodes).delete(node.name);
-  cluster.record.nodes = others;
+  cluster.record.nodes = cluster.record.nodes.filter((one) => one !== record);
   writeCluster(cluster.record);
   return `node/${node.name} removed\n${formatLeftovers(clearDisk(node, deleteVolumes), `wherry down --name ${name}`)}`;
+}
+
+/** Makes the checks of `removeNode` and describes its effects. It changes nothing. */
+export async function previewNodeRemoval(
+  cluster: NamedCluster,
+  record: NodeRecord,
+  deleteVolumes: boolean,
+): Promise<string> {
+  await checkRemoval(cluster, record);
+  const node = cluster.node(record);
+  const actions = [`remove the node ${node.name}, and its pods with their emptyDir volumes`];
+  if (record.role === 'control-plane') actions.push('remove its member from the store');
+  return formatDryRun(actions, [findFilesOnDisk(node)], deleteVolumes);
 }
 
 /** @throws {CliError} if the node is off */
@@ -126,6 +140,18 @@ async function publishStates(cluster: NamedCluster): Promise<string> {
 
 async function findApi(cluster: NamedCluster): Promise<LocalNode | undefined> {
   return (await hasQuorum(cluster)) ? await findWorkingPlane(cluster, electionMs) : undefined;
+}
+
+/** Returns the other control planes that work. @throws {CliError} if the node cannot leave */
+async function checkRemoval(cluster: NamedCluster, record: NodeRecord): Promise<LocalNode[]> {
+  if (countControlPlanes(cluster.record.nodes.filter((one) => one !== record && one.hasJoined)) === 0)
+    throw new CliError(
+      `${cluster.node(record).name} is the only control plane; "wherry down --name ${cluster.record.name}" removes the whole cluster`,
+    );
+  // The disk is cleared only if another control plane has shown that it has the store.
+  const planes = await checkWorkingPlanes(cluster, electionMs, record);
+  await checkRemainingMajority(cluster, record);
+  return planes;
 }
 
 /** @throws {CliError} if the store needs this node for its majority */

@@ -6,6 +6,7 @@ import { removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig
 import { namedClustersFolder, namedClustersRunFolder } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { requireRootOnLinux } from '../../host/requirements.ts';
+import { downActions, formatDryRun } from '../remove/dry-run.ts';
 import { formatLeftovers, type Leftovers } from '../remove/volume-data.ts';
 import { fabricOf, removeNetwork } from './cluster-network.ts';
 import { clusterFolder, forgetCluster, unknownCluster, withMachineLock } from './cluster-record.ts';
@@ -13,7 +14,7 @@ import { LocalNode } from './local-node.ts';
 import { kubeconfigOf, lockCluster } from './named-cluster.ts';
 import { stopNetworkKeeper } from './network-keeper.ts';
 import { nameProblems } from './plan.ts';
-import { clearDisk } from './remove-disk.ts';
+import { clearDisk, findFilesOnDisk } from './remove-disk.ts';
 
 export interface DownRequest {
   readonly name: string;
@@ -31,9 +32,7 @@ export async function downNamed({ name, keepData, deleteVolumes }: DownRequest):
   failOnProblems(nameProblems(name));
   using _lock = await lockCluster(name);
   const folder = clusterFolder(name);
-  const runFolder = join(namedClustersRunFolder, name);
-  if (!existsSync(folder) && !existsSync(runFolder)) throw unknownCluster(name);
-  const nodes = findNodes(name, [folder, runFolder]);
+  const nodes = findNodes(name);
   const progress = new Progress();
   await progress.step('nodes', async () => {
     for (const node of nodes) await node.host.powerOff();
@@ -43,7 +42,7 @@ export async function downNamed({ name, keepData, deleteVolumes }: DownRequest):
     await stopNetworkKeeper(name);
     await progress.step('network', () => removeNetwork(name));
     await progress.step('kubeconfig', async () => removeFromUserKubeconfig(kubeconfigOf(name)));
-    rmSync(runFolder, { recursive: true, force: true });
+    rmSync(join(namedClustersRunFolder, name), { recursive: true, force: true });
     removeFolderIfEmpty(namedClustersRunFolder);
   });
   if (keepData) return `\nThe data of the cluster is kept. "wherry up --name ${name}" starts it again.\n`;
@@ -59,8 +58,24 @@ export async function downNamed({ name, keepData, deleteVolumes }: DownRequest):
   return formatLeftovers(all, `wherry down --name ${name}`);
 }
 
-/** Finds the nodes that have a disk or a PID file. */
-function findNodes(name: string, folders: readonly string[]): LocalNode[] {
+/** Describes the effects of `downNamed`, and changes nothing. */
+export function previewDownNamed({ name, keepData, deleteVolumes }: DownRequest): string {
+  requireRootOnLinux('down');
+  failOnProblems(nameProblems(name));
+  const nodes = findNodes(name);
+  const actions = [
+    ...nodes.map((node) => `${keepData ? 'stop' : 'remove'} the node ${node.name} with its pods`),
+    'remove the network of the cluster',
+    ...downActions(keepData),
+  ];
+  const disks = nodes.map(findFilesOnDisk).map((found) => (keepData ? { ...found, own: [] } : found));
+  return formatDryRun(actions, disks, deleteVolumes);
+}
+
+/** Finds the nodes that have a disk or a PID file. @throws {CliError} if the cluster has no files */
+function findNodes(name: string): LocalNode[] {
+  const folders = [clusterFolder(name), join(namedClustersRunFolder, name)];
+  if (!folders.some((folder) => existsSync(folder))) throw unknownCluster(name);
   const pattern = new RegExp(String.raw`^${name}-(\d+)(?:\.pid)?$`);
   const numbers = folders.flatMap(listFolder).flatMap((entry) => pattern.exec(entry.name)?.[1] ?? []);
   return [...new Set(numbers)].map((number) => new LocalNode(name, Number(number), fabricOf({ name })));

@@ -24,18 +24,23 @@ export async function findWorkingPlane(
   timeoutMs: number,
   except?: NodeRecord,
 ): Promise<LocalNode | undefined> {
+  const planes = await listWorkingPlanes(cluster, timeoutMs, except);
+  return planes.length === 0 ? undefined : await cluster.routeApiAmong(planes);
+}
+
+async function listWorkingPlanes(cluster: NamedCluster, timeoutMs: number, except?: NodeRecord): Promise<LocalNode[]> {
   const planes = (await cluster.runningPlanes(except)).filter(
     ({ paths }) => readServiceFile(paths, 'apiserver')?.wanted !== false,
   );
-  if (planes.length === 0) return undefined;
+  if (planes.length === 0) return [];
   const deadline = performance.now() + timeoutMs;
   // Unlike `poll`, the loop begins no attempt after the deadline, because each can take seconds.
   do {
     const works = await Promise.all(planes.map((plane) => isWorking(cluster, plane)));
-    if (works.includes(true)) return await cluster.routeApiAmong(planes.filter((_, index) => works[index]));
+    if (works.includes(true)) return planes.filter((_, index) => works[index]);
     await sleep(200);
   } while (performance.now() < deadline);
-  return undefined;
+  return [];
 }
 
 /** Like `findWorkingPlane`. @throws {CliError} if the API does not work */
@@ -44,10 +49,19 @@ export async function requireWorkingPlane(
   timeoutMs: number,
   except?: NodeRecord,
 ): Promise<LocalNode> {
+  return (await cluster.routeApiAmong(await checkWorkingPlanes(cluster, timeoutMs, except)))!;
+}
+
+/** Returns the control planes that work, and changes no route. @throws {CliError} if there are none */
+export async function checkWorkingPlanes(
+  cluster: NamedCluster,
+  timeoutMs: number,
+  except?: NodeRecord,
+): Promise<LocalNode[]> {
   // After `wherry recover`, the API works although most control planes of the record are off.
-  const plane = await findWorkingPlane(cluster, (await hasQuorum(cluster)) ? timeoutMs : 0, except);
-  if (plane === undefined) throw new CliError(await explainApiDown(cluster, except));
-  return plane;
+  const planes = await listWorkingPlanes(cluster, (await hasQuorum(cluster)) ? timeoutMs : 0, except);
+  if (planes.length === 0) throw new CliError(await explainApiDown(cluster, except));
+  return planes;
 }
 
 /**

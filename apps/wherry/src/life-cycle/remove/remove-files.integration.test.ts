@@ -17,8 +17,9 @@ import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { mountPoints, unmountVolumes } from '../../host/files/mounts.ts';
-import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { type ClusterPaths, clusterPaths, pathsOnDisk } from '../../host/paths.ts';
 import { dockerHost } from '../../runtimes/docker-host.ts';
+import { clearDisk } from '../named-clusters/remove-disk.ts';
 import { hasStoreData } from '../steps/start-control-plane.ts';
 import { removeContainers } from './clean-host.ts';
 import { removeFiles, removeRunFiles } from './remove-files.ts';
@@ -136,6 +137,13 @@ test('never deletes unknown files, even with --delete-volumes', () => {
   expect(readdirSync(paths.state)).toEqual(['apiserver.bak', 'copy', 'notes.txt']);
 });
 
+test('keeps backups in the configuration folder', () => {
+  write('etc/wherry/host.json', 'etc/wherry/saved/a.backup');
+  const left = removeFiles({ paths: pathsOnDisk(home), customHome: false, deleteVolumes: true });
+  expect(formatLeftovers(left, '')).toMatch(/backups of the cluster are kept.*\n.*saved.a.backup/);
+  expect(readdirSync(join(home, 'etc/wherry'), { recursive: true })).toEqual(['saved', 'saved/a.backup']);
+});
+
 test('removes the sockets of plugins and the records of CSI volumes, but not the data of drivers', () => {
   const plugins = stateFile('kubelet/plugins');
   write('state/kubelet/plugins/kubernetes.io/csi/record', 'state/kubelet/plugins/driver/volume.img');
@@ -242,6 +250,14 @@ describe.runIf(process.getuid?.() === 0)('with mounted file systems', () => {
     expect(ownMounts()).toEqual([busy, disk]);
     await unmountVolumes(paths);
     expect(ownMounts()).toEqual([disk]);
+  });
+
+  test('never empties a file system that is mounted on the disk of a node', () => {
+    const path = mount('var/lib/photos');
+    write('var/lib/photos/data');
+    const { volumes } = clearDisk({ disk: home, paths: pathsOnDisk(home) }, true);
+    expect(readdirSync(path)).toEqual(['data']);
+    expect(volumes).toEqual([{ path, claim: undefined, isMounted: true }]);
   });
 
   test('keeps folders for the logs of pods that are mount points', async () => {

@@ -1,17 +1,17 @@
-import { existsSync, globSync, readdirSync } from 'node:fs';
+import { existsSync, globSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { backupRecordName, isTemporaryName } from '@wherry/basics';
 import { directoryRecordName } from '@wherry/store/backup-directory';
 import { imageRecordPath } from '../../add-ons/images/image-record.ts';
 import { upSettingsFile } from '../../config/stored-host.ts';
-import { realPathOf, removeFolder } from '../../host/files/mounts.ts';
+import { isWithin, realPathOf, removeFolder } from '../../host/files/mounts.ts';
 import { oldUpRecords } from '../../host/files/old-up-records.ts';
 import { hostRecordPath } from '../../host/host.ts';
 import { kubeconfigFiles } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { isKubeconfigRecord } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findRunningDaemons } from '../../host/processes/running-daemons.ts';
-import { type Leftovers, cleanUpVolumes } from './volume-data.ts';
+import { type Leftovers, cleanUpVolumes, findLeftovers } from './volume-data.ts';
 
 const stateFolders = /^(apiserver(-\d+)?|controller-manager|scheduler|kube-proxy|new-store|services|copies|rotation)$/;
 
@@ -29,35 +29,32 @@ export interface RemovalOptions {
  * @returns the remaining files
  * @throws {Error} while a daemon of this cluster is running
  */
-export function removeFiles({ paths, customHome, deleteVolumes, root }: RemovalOptions): Leftovers {
+export function removeFiles(options: RemovalOptions): Leftovers {
+  const { paths, deleteVolumes, root } = options;
   removeRunFiles(paths);
-  const state = realPathOf(paths.state);
-  const names = state === undefined ? [] : readdirSync(state);
-  for (const name of names.filter((one) => stateFolders.test(one))) removeFolder(join(paths.state, name));
-  const kubelet = paths.kubeletRoot;
-  // The other folders of plugins/ belong to drivers, and can contain the data of volumes.
-  for (const name of [
-    'pulled-images.json',
-    'image-pull-records.json',
-    backupRecordName,
-    directoryRecordName,
-    'unreported-backups.json',
-    'plugins/kubernetes.io',
-  ])
-    removeFolder(join(kubelet, name));
-  for (const folder of [paths.config, paths.state, kubelet].filter((one) => existsSync(one)))
-    for (const name of readdirSync(folder).filter(isTemporaryName)) removeFolder(join(folder, name));
-  removeFolder(oldUpRecords(paths).runtime.path);
-  removeFolder(imageRecordPath(paths));
-  removeFolder(paths.pki);
-  if (!customHome) removeFolder(paths.config);
-  else if (existsSync(paths.config)) {
-    const records = readdirSync(paths.config).filter((name) => isKubeconfigRecord(name));
-    for (const name of [...records, upSettingsFile, ...kubeconfigFiles()]) removeFolder(join(paths.config, name));
-  }
-  // The host's record is removed late, because an interrupted command needs it when it is run again.
-  removeFolder(hostRecordPath(paths));
-  return cleanUpVolumes(paths.state, deleteVolumes, root);
+  const backups = findBackupsInConfig(options);
+  for (const path of listDataFiles(options)) removeFolder(path, backups);
+  const { volumes, others } = cleanUpVolumes(paths.state, deleteVolumes, root);
+  return { volumes, others: [...others, ...backups] };
+}
+
+/** The files of a host before its removal. */
+export interface FoundFiles extends Leftovers {
+  /** Wherry's files and folders, which are always deleted. */
+  own: string[];
+}
+
+/** Finds the files that `removeFiles` would delete or keep. It changes nothing, and the cluster may be running. */
+export function findFiles(options: RemovalOptions): FoundFiles {
+  const { paths, root } = options;
+  const own = resolveOwnFiles([...listRunFiles(paths), ...listDataFiles(options)]);
+  const { volumes, others } = findLeftovers(paths.state, own, root);
+  return { own, volumes, others: [...others, ...findBackupsInConfig(options)] };
+}
+
+/** Like `findFiles`, for `removeRunFiles`. */
+export function findRunFiles(paths: ClusterPaths): string[] {
+  return resolveOwnFiles(listRunFiles(paths));
 }
 
 /**
@@ -67,6 +64,37 @@ export function removeFiles({ paths, customHome, deleteVolumes, root }: RemovalO
 export function removeRunFiles(paths: ClusterPaths): void {
   const running = findRunningDaemons(paths).map(({ app, pid }) => `${app} (process ${pid})`);
   if (running.length > 0) throw new Error(`files cannot be deleted while daemons are running: ${running.join(', ')}`);
+  for (const path of listRunFiles(paths)) removeFolder(path);
+}
+
+/** Returns the store, the keys, the settings and the records, in the order of their removal. */
+function listDataFiles({ paths, customHome }: RemovalOptions): string[] {
+  const { config, state, kubeletRoot } = paths;
+  // The other folders of plugins/ belong to drivers, and can contain the data of volumes.
+  const kubeletNames = [
+    'pulled-images.json',
+    'image-pull-records.json',
+    backupRecordName,
+    directoryRecordName,
+    'unreported-backups.json',
+    'plugins/kubernetes.io',
+  ];
+  const isOwnConfig = (name: string): boolean =>
+    isKubeconfigRecord(name) || [upSettingsFile, ...kubeconfigFiles()].includes(name);
+  return [
+    ...listMatching(state, (name) => stateFolders.test(name)),
+    ...kubeletNames.map((name) => join(kubeletRoot, name)),
+    ...[config, state, kubeletRoot].flatMap((folder) => listMatching(folder, isTemporaryName)),
+    oldUpRecords(paths).runtime.path,
+    imageRecordPath(paths),
+    paths.pki,
+    ...(customHome ? listMatching(config, isOwnConfig) : [config]),
+    // The host's record is removed late, because an interrupted command needs it when it is run again.
+    hostRecordPath(paths),
+  ];
+}
+
+function listRunFiles(paths: ClusterPaths): string[] {
   const names = [
     'pods',
     'network',
@@ -83,8 +111,28 @@ export function removeRunFiles(paths: ClusterPaths): void {
     'device-allocations.json',
   ];
   const kubelet = [...names.map((name) => join(paths.kubeletRoot, name)), ...driverSockets(paths)];
-  const files = [paths.run, paths.log, ...kubelet, join(paths.state, 'sysctls-before.json')];
-  for (const path of files) removeFolder(path);
+  return [paths.run, paths.log, ...kubelet, join(paths.state, 'sysctls-before.json')];
+}
+
+/** With --home, the configuration folder stays anyway. A node of a named cluster loses its whole /etc. */
+function findBackupsInConfig({ paths, customHome, root }: RemovalOptions): string[] {
+  const folder = realPathOf(paths.config);
+  if (customHome || root !== undefined || folder === undefined) return [];
+  return globSync('**/*.backup', { cwd: folder, exclude: ['pki/**'] }).map((name) => join(folder, name));
+}
+
+/** Returns the paths that exist and are in none of the others. Like `removeFolder`, it follows only links to folders. */
+function resolveOwnFiles(paths: readonly string[]): string[] {
+  const found = paths.flatMap((path) => {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats === undefined) return [];
+    return stats.isDirectory() ? (realPathOf(path) ?? []) : path;
+  });
+  return found.filter((path) => !found.some((other) => other !== path && isWithin(path, other))).sort();
+}
+
+function listMatching(folder: string, matches: (name: string) => boolean): string[] {
+  return (existsSync(folder) ? readdirSync(folder) : []).filter(matches).map((name) => join(folder, name));
 }
 
 function driverSockets({ kubeletRoot }: ClusterPaths): string[] {

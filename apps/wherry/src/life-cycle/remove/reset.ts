@@ -19,8 +19,9 @@ import { leaveStore, leavingMember, removeApiserverRecord } from '../../store/le
 import { copyFolder, keptPath, setStoreAside } from '../../store/move-store.ts';
 import { readStoppedStore } from '../../store/read-store.ts';
 import { hasStoreData, updateClusterInfo } from '../steps/start-control-plane.ts';
-import type { RemovalOptions } from './remove-files.ts';
-import { removeClusterFiles, stopDaemons, undoHostChanges } from './tear-down.ts';
+import { formatDryRun } from './dry-run.ts';
+import { findFiles, type RemovalOptions } from './remove-files.ts';
+import { removeClusterFiles, stopDaemons, tearDownActions, undoHostChanges } from './tear-down.ts';
 
 const storeTimeoutMs = 10_000;
 
@@ -36,7 +37,6 @@ export interface ResetOptions extends RemovalOptions {
 export async function reset(options: ResetOptions): Promise<void> {
   const { paths } = options;
   using _lock = await lockHost(paths);
-  const isOfUp = isUpHost(paths);
   const host = readHostRecord(paths);
   const failures: string[] = [];
   const progress = new Progress();
@@ -49,10 +49,8 @@ export async function reset(options: ResetOptions): Promise<void> {
     }
   };
   let others: string[] = [];
-  // A host that has lost its record may have been a member. One of `up` has no other hosts to ask.
-  const isMember = host?.complete ?? !isOfUp;
-  let mayHaveLastCopy = isMember && (hasHadStore(paths) || hasStoreData(paths));
-  if (host?.role === 'control-plane' && host.store !== undefined) {
+  let mayHaveLastCopy = isStoreMember(paths, host);
+  if (host !== undefined && canLeaveStore(host)) {
     // kube-proxy needs this host's apiserver for the hand-over, and the apiserver ends with its member of the store.
     if (host.cluster.announceEndpoint === true)
       await step('address of the API', async () => {
@@ -100,6 +98,33 @@ export async function reset(options: ResetOptions): Promise<void> {
     process.stderr.write(
       `\nThe Node object is still in the cluster. To delete it, run: kubectl delete node ${host.nodeName}\n`,
     );
+}
+
+/** Describes the effects of `reset`. It changes nothing, and needs no connection to the cluster. */
+export function previewReset(options: RemovalOptions): string {
+  const actions = [...tearDownActions, ...describeStoreRemoval(options.paths)];
+  return formatDryRun(actions, [findFiles(options)], options.deleteVolumes);
+}
+
+function describeStoreRemoval(paths: ClusterPaths): string[] {
+  const host = readHostRecord(paths);
+  const keeping = isStoreMember(paths, host) ? ['keep a copy of the store and the keys'] : [];
+  if (host !== undefined && canLeaveStore(host))
+    return [
+      'remove this host from the store; if it is the last member, all API objects and keys are lost',
+      ...keeping.map((action) => `${action}, but only if no majority of the store answers`),
+    ];
+  return hasStoreData(paths) ? ['delete the store with all API objects', ...keeping] : keeping;
+}
+
+/** A host that has lost its record may have been a member. One of `up` has no other hosts to ask. */
+function isStoreMember(paths: ClusterPaths, host: Host | undefined): boolean {
+  const hasJoined = host?.complete ?? !isUpHost(paths);
+  return hasJoined && (hasHadStore(paths) || hasStoreData(paths));
+}
+
+function canLeaveStore({ role, store }: Host): boolean {
+  return role === 'control-plane' && store !== undefined;
 }
 
 function printWarning(text: string): void {

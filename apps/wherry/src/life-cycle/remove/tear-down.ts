@@ -23,11 +23,18 @@ import { runtimeTitle, stopRuntime } from '../../runtimes/ensure-runtime.ts';
 import { openHostRuntime } from '../../runtimes/open-runtime.ts';
 import { restoreSysctls } from '../steps/sysctls.ts';
 import { removeContainers, removeNetworkRules, removePodNetworkInterfaces, removePodCgroups } from './clean-host.ts';
-import { type RemovalOptions, removeFiles, removeRunFiles } from './remove-files.ts';
+import { downActions, formatDryRun } from './dry-run.ts';
+import { findFiles, findRunFiles, type RemovalOptions, removeFiles, removeRunFiles } from './remove-files.ts';
 import { cancellingSilentNfs, detachNfsVolumes } from './silent-nfs.ts';
 import { type Leftovers, formatLeftovers } from './volume-data.ts';
 
 const logindSetting = '/run/systemd/logind.conf.d/zz-wherry-kubelet.conf';
+
+/** The effects of `stopDaemons` and `undoHostChanges`, for a dry run. */
+export const tearDownActions: readonly string[] = [
+  'stop the daemons, and remove all pods of this host with their emptyDir volumes',
+  "remove Wherry's images, pod network, network rules and kernel settings",
+];
 
 /** Runs a step of `down` or `reset`, and reports its result. */
 type Step = (title: string, work: () => Promise<string | void>) => Promise<void>;
@@ -107,6 +114,16 @@ export async function down(options: DownOptions): Promise<void> {
   await step('kubeconfig', async () => removeFromUserKubeconfig(paths));
   if (options.keepData) return await step('logs and sockets (data kept)', async () => removeRunFiles(paths));
   await removeClusterFiles(step, 'down', { ...options, paths, customHome: options.home !== undefined });
+}
+
+/** Describes the effects of `down`, and changes nothing. */
+export function previewDown({ home, keepData, deleteVolumes }: DownOptions): string {
+  requireRootOnLinux('down');
+  const paths = clusterPaths(home);
+  requireHostOfUp(paths);
+  const found = findFiles({ paths, customHome: home !== undefined, deleteVolumes });
+  const own = keepData ? findRunFiles(paths) : found.own;
+  return formatDryRun([...tearDownActions, ...downActions(keepData)], [{ ...found, own }], deleteVolumes);
 }
 
 /** @throws {CliError} on a host of `init` or `join`, whose keys `down` would delete without a copy */

@@ -4,7 +4,7 @@ import { parseVolumeFolderName, type VolumeRecord, volumeRecordsFolder } from '@
 import { exportRecordPath, exportRecordsFolder } from '@wherry/basics/nfs-export';
 import { claimFileOf, listExportedFolders, listExportedVolumes } from '../../host/files/exported-volumes.ts';
 import { isClaimDirectory } from '../../host/files/local-volumes.ts';
-import { mountPoints, realPathOf, listEntries, removeIfEmpty, isLink } from '../../host/files/mounts.ts';
+import { mountPoints, realPathOf, listEntries, removeIfEmpty, isLink, isWithin } from '../../host/files/mounts.ts';
 
 /** Number of folder levels that are searched for volumes. Deeper volumes are reported by a parent folder. */
 const maxDepth = 4;
@@ -29,14 +29,31 @@ interface RecordedVolume extends VolumeRecord {
   file: string;
 }
 
-interface CleanupOptions {
-  deleteVolumes: boolean;
+interface Search {
+  /** Real path of the state folder. */
+  folder: string;
+  kubeletRoot: string;
+  exported: readonly string[];
   mounts: readonly string[];
   recorded: readonly RecordedVolume[];
   /** The folders that the search leaves out, because they are cleaned up separately. */
   skipped: readonly string[];
   /** Default folder of the StorageClass local-path. */
   localPath: string | undefined;
+  /** Receives each subfolder after it has been searched. */
+  onFolder?: (path: string) => void;
+}
+
+const recordFolders = [volumeRecordsFolder, exportRecordsFolder];
+
+/**
+ * Finds the volumes and other files that the state folder has besides `ownFiles`. It changes nothing.
+ * @param root the folder that contains the recorded paths
+ */
+export function findLeftovers(state: string, ownFiles: readonly string[], root = ''): Leftovers {
+  const search = prepareSearch(state, root);
+  if (search === undefined) return { volumes: [], others: [] };
+  return searchAll({ ...search, skipped: [...search.skipped, ...ownFiles] });
 }
 
 /**
@@ -46,32 +63,49 @@ interface CleanupOptions {
  * @returns the remaining files
  */
 export function cleanUpVolumes(state: string, deleteVolumes: boolean, root = ''): Leftovers {
-  const folder = realPathOf(state);
-  if (folder === undefined) return { volumes: [], others: [] };
-  const kubeletRoot = join(folder, 'kubelet');
-  const recordsFolder = join(kubeletRoot, volumeRecordsFolder);
-  const recordFolders = [recordsFolder, join(kubeletRoot, exportRecordsFolder)];
-  const exported = listExportedFolders(kubeletRoot);
-  const shared = exported.flatMap(listExportedVolumes).map((one) => ({ ...one, file: claimFileOf(one.path) }));
-  const recorded = [...readRecords(recordsFolder, root), ...shared];
-  const localPath = realPathOf(join(folder, 'local-path'));
-  const skipped = [...recordFolders, ...exported.map((path) => dirname(path))];
-  const options = { deleteVolumes, mounts: mountPoints(), recorded, skipped, localPath };
-  const left = cleanUpFolder(folder, options, maxDepth);
-  const found = new Set(left.volumes.map(({ path }) => path));
-  for (const { path } of recorded) {
-    if (found.has(path) || !parseVolumeFolderName(basename(path)) || !existsSync(path)) continue;
-    left.volumes.push(...keepOrDelete(path, options));
-  }
+  const search = prepareSearch(state, root);
+  if (search === undefined) return { volumes: [], others: [] };
+  const { folder, kubeletRoot, exported, recorded, mounts } = search;
+  for (const volume of searchAll(search).volumes)
+    if (shouldDelete(volume, deleteVolumes)) rmSync(volume.path, { recursive: true, force: true });
+  const left = searchAll({ ...search, onFolder: (path) => removeIfEmpty(path, mounts) });
   const kept = new Set(left.volumes.map(({ path }) => path));
   for (const { path, file } of recorded) if (!kept.has(path)) rmSync(file, { force: true });
   for (const path of exported.filter((one) => listExportedVolumes(one).length === 0)) {
-    if (existsSync(path) && !removeIfEmpty(path, options.mounts)) left.others.push(path);
-    if (existsSync(dirname(path))) removeIfEmpty(dirname(path), options.mounts);
+    if (existsSync(path) && !removeIfEmpty(path, mounts)) left.others.push(path);
+    if (existsSync(dirname(path))) removeIfEmpty(dirname(path), mounts);
     rmSync(exportRecordPath(kubeletRoot, path), { force: true });
   }
-  for (const path of [...recordFolders, kubeletRoot]) if (existsSync(path)) removeIfEmpty(path, options.mounts);
-  if (!isLink(state)) removeIfEmpty(folder, options.mounts);
+  for (const path of [...recordFolders.map((name) => join(kubeletRoot, name)), kubeletRoot])
+    if (existsSync(path)) removeIfEmpty(path, mounts);
+  if (!isLink(state)) removeIfEmpty(folder, mounts);
+  return left;
+}
+
+export function shouldDelete({ isMounted }: VolumeData, deleteVolumes: boolean): boolean {
+  return deleteVolumes && !isMounted;
+}
+
+function prepareSearch(state: string, root: string): Search | undefined {
+  const folder = realPathOf(state);
+  if (folder === undefined) return undefined;
+  const kubeletRoot = join(folder, 'kubelet');
+  const exported = listExportedFolders(kubeletRoot);
+  const shared = exported.flatMap(listExportedVolumes).map((one) => ({ ...one, file: claimFileOf(one.path) }));
+  const recorded = [...readRecords(join(kubeletRoot, volumeRecordsFolder), root), ...shared];
+  const localPath = realPathOf(join(folder, 'local-path'));
+  const skipped = [...recordFolders.map((name) => join(kubeletRoot, name)), ...exported.map((path) => dirname(path))];
+  return { folder, kubeletRoot, exported, mounts: mountPoints(), recorded, skipped, localPath };
+}
+
+function searchAll(search: Search): Leftovers {
+  const left = searchFolder(search.folder, search, maxDepth);
+  const found = new Set(left.volumes.map(({ path }) => path));
+  for (const { path } of search.recorded) {
+    if (found.has(path) || !parseVolumeFolderName(basename(path)) || !existsSync(path)) continue;
+    found.add(path);
+    left.volumes.push(volumeAt(path, search));
+  }
   return left;
 }
 
@@ -98,43 +132,42 @@ function parseRecord(text: string): VolumeRecord {
   }
 }
 
-function cleanUpFolder(folder: string, options: CleanupOptions, depth: number): Leftovers {
+function searchFolder(folder: string, search: Search, depth: number): Leftovers {
   const left: Leftovers = { volumes: [], others: [] };
-  for (const name of listEntries(folder, options.mounts).toSorted()) {
+  for (const name of listEntries(folder, search.mounts).toSorted()) {
     const path = join(folder, name);
-    if (options.skipped.includes(path)) continue;
+    if (search.skipped.includes(path)) continue;
     // Volumes of older versions of the kubelet have no record.
-    const isUnrecorded = folder === options.localPath && isClaimDirectory(path);
-    if (isUnrecorded || claimOf(path, options) !== undefined) {
-      left.volumes.push(...keepOrDelete(path, options));
+    const isUnrecorded = folder === search.localPath && isClaimDirectory(path);
+    if (isUnrecorded || claimOf(path, search) !== undefined) {
+      left.volumes.push(volumeAt(path, search));
       continue;
     }
-    const leftovers = depth > 1 ? cleanUpSubfolder(path, options, depth - 1) : { volumes: [], others: [path] };
+    const leftovers = depth > 1 ? searchSubfolder(path, search, depth - 1) : { volumes: [], others: [path] };
     left.volumes.push(...leftovers.volumes);
     left.others.push(...leftovers.others);
   }
   return left;
 }
 
-/** Cleans up a folder below the state folder. A folder without volumes is reported as a whole, not by its contents. */
-function cleanUpSubfolder(path: string, options: CleanupOptions, depth: number): Leftovers {
+/** Searches a folder below the state folder. A folder without volumes is reported as a whole, not by its contents. */
+function searchSubfolder(path: string, search: Search, depth: number): Leftovers {
   // The user may have moved the folder of the StorageClass to a data disk. Other links are not followed.
-  const isMoved = isLink(path) && realPathOf(path) === options.localPath;
-  const folder = isMoved && options.localPath !== undefined ? options.localPath : path;
-  if (!lstatSync(folder).isDirectory()) return { volumes: [], others: [path] };
-  const leftovers = cleanUpFolder(folder, options, depth);
-  if (!isMoved) removeIfEmpty(folder, options.mounts);
+  const isMoved = isLink(path) && realPathOf(path) === search.localPath;
+  const folder = isMoved && search.localPath !== undefined ? search.localPath : path;
+  // In a dry run, the daemons still create and remove files.
+  if (!lstatSync(folder, { throwIfNoEntry: false })?.isDirectory()) return { volumes: [], others: [path] };
+  const leftovers = searchFolder(folder, search, depth);
+  if (!isMoved) search.onFolder?.(folder);
   return leftovers.volumes.length > 0 || leftovers.others.length === 0 ? leftovers : { volumes: [], others: [path] };
 }
 
-function keepOrDelete(path: string, options: CleanupOptions): VolumeData[] {
-  const isMounted = options.mounts.some((mount) => mount === path || mount.startsWith(`${path}/`));
-  if (!options.deleteVolumes || isMounted) return [{ path, claim: claimOf(path, options) || undefined, isMounted }];
-  rmSync(path, { recursive: true, force: true });
-  return [];
+function volumeAt(path: string, search: Search): VolumeData {
+  const isMounted = search.mounts.some((mount) => isWithin(mount, path));
+  return { path, claim: claimOf(path, search) || undefined, isMounted };
 }
 
-function claimOf(path: string, { recorded }: CleanupOptions): string | undefined {
+function claimOf(path: string, { recorded }: Search): string | undefined {
   return recorded.find((record) => record.path === path)?.claim;
 }
 
@@ -142,21 +175,26 @@ function claimOf(path: string, { recorded }: CleanupOptions): string | undefined
 export function formatLeftovers({ volumes, others }: Leftovers, command: string): string {
   const mounted = volumes.filter(({ isMounted }) => isMounted);
   const kept = volumes.filter(({ isMounted }) => !isMounted);
-  // A folder that only contains scheduled backups is reported as a whole.
-  const isBackupFolder = (path: string): boolean => basename(path) === 'backups';
-  const lineOf = ({ path, claim }: Leftovers['volumes'][number]): string =>
-    `${path}  ${claim === undefined ? '(claim unknown)' : `claim ${claim}`}`;
   return [
-    section(`The data of these volumes is kept. "${command} --delete-volumes" deletes it:`, kept.map(lineOf)),
-    section('A file system is mounted in these volumes, so only you can delete their data:', mounted.map(lineOf)),
-    section('The backups of the cluster are kept. They may contain its keys:', others.filter(isBackupFolder)),
+    section(`The data of these volumes is kept. "${command} --delete-volumes" deletes it:`, kept.map(volumeLine)),
+    section('A file system is mounted in these volumes, so only you can delete their data:', mounted.map(volumeLine)),
+    section('The backups of the cluster are kept. They may contain its keys:', others.filter(isBackup)),
     section(
       'These files do not belong to Wherry and are kept:',
-      others.filter((path) => !isBackupFolder(path)),
+      others.filter((path) => !isBackup(path)),
     ),
   ].join('');
 }
 
-function section(title: string, lines: readonly string[]): string {
+export function volumeLine({ path, claim }: VolumeData): string {
+  return `${path}  ${claim === undefined ? '(claim unknown)' : `claim ${claim}`}`;
+}
+
+/** A folder that only contains scheduled backups is reported as a whole. */
+export function isBackup(path: string): boolean {
+  return basename(path) === 'backups' || path.endsWith('.backup');
+}
+
+export function section(title: string, lines: readonly string[]): string {
   return lines.length === 0 ? '' : `\n${title}\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }

@@ -109,7 +109,7 @@ test('the last copy of a missing volume stays after backup.volumes is turned off
   await backUp('01T08');
   host.sh(`rm -r ${volume}`);
   vi.setSystemTime(dateOf('02T08'));
-  const schedule = { ...scheduleOf(host.paths, host.record)!, keys: true, volumes: false, retention: 1 };
+  const schedule = { ...scheduleOf(host.paths, host.record)!, keys: true, volumes: undefined, retention: 1 } as const;
   await runScheduledBackup(host.paths, host.record, schedule);
   expect(savedTimes()).toEqual(['01T08', '02T08']);
 });

@@ -65,7 +65,7 @@ export interface ObjectSchema {
   readonly id: string;
   readonly fields: Readonly<Record<string, Field>>;
   readonly doc?: string | undefined;
-  readonly mapType?: 'atomic';
+  readonly mapType?: 'atomic' | 'granular';
   readonly patchStrategy?: string;
   /**
    * A group of `fields`, of which at most one may be set. The field `discriminator` contains the name of the one that

@@ -1,5 +1,5 @@
 import { getOwn, isMap } from './json.ts';
-import { any, type ListSchema, type Schema } from './schema.ts';
+import { any, rawExtension, type Field, type ListSchema, type Schema } from './schema.ts';
 
 /**
  * The merge behaviour of a value: that of a scalar, a list or a map, as in upstream's structured-merge-diff. Atomic
@@ -14,8 +14,10 @@ const scalarShape: Shape = { kind: 'scalar' };
 /** Merge behaviour of lists and maps without a schema: lists are atomic, and maps are merged field by field. */
 const deducedList: Shape = { kind: 'list', list: undefined, atomic: true };
 const deducedMap: Shape = { kind: 'map', schema: any, atomic: false };
+const rawMap: Shape = { kind: 'map', schema: any, atomic: true };
 
 const shapes = new WeakMap<Schema, Shape>();
+const fieldSchemas = new WeakMap<Field, Schema>();
 
 /**
  * Returns the merge behaviour of a value. Without a schema, it depends on the type of the JSON value. Missing and null
@@ -24,7 +26,8 @@ const shapes = new WeakMap<Schema, Shape>();
 export function shapeOf(schema: Schema, value: unknown): Shape {
   if (schema.type === 'any') {
     if (Array.isArray(value)) return deducedList;
-    return isMap(value) ? deducedMap : scalarShape;
+    if (!isMap(value)) return scalarShape;
+    return schema === rawExtension ? rawMap : deducedMap;
   }
   if (schema.type !== 'list' && schema.type !== 'object' && schema.type !== 'map') return scalarShape;
   let shape = shapes.get(schema);
@@ -52,9 +55,18 @@ function isAssociative(list: ListSchema): boolean {
  * @returns undefined if the struct has no such field
  */
 export function childSchema(schema: Schema, name: string): Schema | undefined {
-  if (schema.type === 'object')
-    return getOwn(schema.fields, name)?.schema ?? (schema.unknown === 'keep' ? any : undefined);
-  return schema.type === 'map' ? schema.values : any;
+  if (schema.type !== 'object') return schema.type === 'map' ? schema.values : any;
+  const field = getOwn(schema.fields, name);
+  if (field !== undefined) return schemaOfField(field);
+  return schema.unknown === 'keep' ? any : undefined;
+}
+
+/** The map type of a field has precedence over that of its struct. */
+function schemaOfField(field: Field): Schema {
+  const { schema, mapType } = field;
+  if (mapType === undefined || schema.type !== 'object') return schema;
+  if (!fieldSchemas.has(field)) fieldSchemas.set(field, { ...schema, mapType });
+  return fieldSchemas.get(field)!;
 }
 
 /** Whether the schema declares this field. That is the case for fields of structs, but not for map keys. */

@@ -19,7 +19,6 @@ import {
   toFieldSet,
   ListItemError,
   isEmptyFieldSet,
-  decodeStoredManagers,
   appliedConfigurationErrors,
   type ApplyResult,
   type FieldSet,
@@ -30,6 +29,7 @@ import type { Registry } from '../registry/registry.ts';
 import type { Served } from '../registry/served.ts';
 import type { ConvertSync } from './webhook-conversions.ts';
 import { emptyObject, managersAfterWrite, withoutManagedFields, fieldWriteContext } from './managed-fields.ts';
+import { storedManagersOf } from './stored-managers.ts';
 import type { WriteOptions } from './write-options.ts';
 
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
@@ -66,7 +66,7 @@ export function* applyObject(
   const write = fieldWriteContext(registry, served, options.subresource, options, 'Apply', convertNow);
   const empty = { ...emptyObject(schema), apiVersion: config['apiVersion'], kind: config['kind'] } as KubeObject;
   const before = live === undefined ? empty : withoutManagedFields(live);
-  let managers: readonly FieldManager[] = decodeStoredManagers(live?.metadata.managedFields ?? []);
+  let managers: readonly FieldManager[] = live === undefined ? [] : storedManagersOf(served.resource, live);
   if (managers.length === 0 && live !== undefined) {
     const manager = { ...write.manager, operation: 'Update', name: 'before-first-apply' } as const;
     managers = managersAfterWrite({ ...write, manager }, [], empty, before);

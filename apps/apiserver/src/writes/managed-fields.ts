@@ -23,6 +23,7 @@ import {
 import { formatMetaTime } from '../registry/object-meta.ts';
 import { findServed, type Registry } from '../registry/registry.ts';
 import type { Served } from '../registry/served.ts';
+import { storedManagersOf } from './stored-managers.ts';
 import { withWebhookConversions, type ConvertSync } from './webhook-conversions.ts';
 import type { WriteOptions } from './write-options.ts';
 
@@ -57,7 +58,7 @@ export function updateManagedFields(
   object.metadata.managedFields = stored;
   if (changed && isReset(sent)) return setFieldManagers(object, []);
   const given = changed ? parseManagers(sent) : undefined;
-  const managers = given ?? decodeStoredManagers(stored ?? []);
+  const managers = given ?? storedManagersOf(served.resource, old);
   if (managers.length === 0) return;
   const work = (convert?: ConvertSync) => {
     const write = fieldWriteContext(registry, served, subresource, options, 'Update', convert);
@@ -206,7 +207,10 @@ const ofStatus: Readonly<Record<string, FieldSet>> = {
   'apiregistration.k8s.io/apiservices': specAndMetadata,
   'flowcontrol.apiserver.k8s.io/flowschemas': specAndMetadata,
   'flowcontrol.apiserver.k8s.io/prioritylevelconfigurations': specAndMetadata,
+  'networking.k8s.io/servicecidrs': specAndMetadata,
   'resource.k8s.io/devicetaintrules': specAndMetadata,
+  'resource.k8s.io/resourceclaims': specAndMetadata,
+  'storage.k8s.io/volumeattachments': specAndMetadata,
   'storagemigration.k8s.io/storageversionmigrations': specAndMetadata,
 };
 

@@ -11,12 +11,12 @@ function associativeKeys(list: ListSchema): readonly string[] | undefined {
   return list.listType === 'map' ? (list.mapKeys ?? []) : undefined;
 }
 
-/** The error for a list item that cannot be identified, because it lacks a key or has the wrong type. */
+/** The error for a list item that cannot be identified, because it lacks all keys or has the wrong type. */
 export class ListItemError extends Error {}
 
 /**
  * Returns the path element of an item in a list of type `map` or `set`.
- * @throws ListItemError with upstream's message if the item lacks a key
+ * @throws ListItemError with upstream's message if the item lacks all keys
  */
 export function listItemElement(list: ListSchema, item: unknown): string {
   const keys = associativeKeys(list);
@@ -24,14 +24,16 @@ export function listItemElement(list: ListSchema, item: unknown): string {
   if (item === null || item === undefined)
     throw new ListItemError('associative list with keys may not have a null element');
   if (!isMap(item)) throw new ListItemError('associative list with keys may not have non-map elements');
-  return keyElement(keys.map((key) => [key, keyValue(list, item, key)]));
+  const values = keys.map((key): [string, unknown] => [key, keyValue(list, item, key)]);
+  const present = values.filter(([, value]) => value !== undefined);
+  if (present.length > 0 || keys.length === 0) return keyElement(present);
+  const names = keys.map((key) => JSON.stringify(key)).join(' ');
+  const missing = `associative list with keys has an element that omits all key fields [${names}]`;
+  throw new ListItemError(`${missing} (and doesn't have default values for any key fields)`);
 }
 
 function keyValue(list: ListSchema, item: JsonMap, key: string): unknown {
-  const value = getOwn(item, key) ?? getOwn(list.mapKeyDefaults, key) ?? publishedDefault(list.items, key);
-  if (value !== undefined) return value;
-  const missing = `associative list with keys has an element that omits key field ${JSON.stringify(key)}`;
-  throw new ListItemError(`${missing} (and doesn't have default value)`);
+  return getOwn(item, key) ?? getOwn(list.mapKeyDefaults, key) ?? publishedDefault(list.items, key);
 }
 
 /**

@@ -165,7 +165,7 @@ describe('an invalid configuration', () => {
     [{ spec: { items: { a: 'b' } } }, '.spec.items: expected list, got &{map[a:b]}'],
     [
       { spec: { addresses: [{}] } },
-      '.spec.addresses: element 0: associative list with keys has an element that omits key field "ip" (and doesn\'t have default value)',
+      '.spec.addresses: element 0: associative list with keys has an element that omits all key fields ["ip"] (and doesn\'t have default values for any key fields)',
     ],
     // Validation reports the missing name, because it is empty by default.
     [{ spec: { items: [{ image: 'x' }] } }, undefined],
@@ -500,4 +500,17 @@ test('finds atomic values at any depth', () => {
   ];
   expect(atomicFieldPaths(Spec, { replicas: 1, items, finalizers: ['x'] })).toEqual(['.items[0].args']);
   expect(atomicFieldPaths(Spec, { selector: { a: 'b' }, data: [1] })).toEqual(['.selector', '.data']);
+});
+
+test('an item may omit some of its keys, as a device without a shareID does', () => {
+  const ports = list(Port, { listType: 'map', mapKeys: ['name', 'port'] });
+  const elements = Object.keys(toFieldSet(ports, [{ port: 1 }, { port: 1, name: 'a' }]));
+  expect(elements).toEqual(['k:{"port":1}', 'k:{"name":"a","port":1}']);
+});
+
+test('an update takes a map that has become atomic from the owners of its keys', () => {
+  const owner = { ...managerFixture('a'), time: now, fields: { 'f:spec': { 'f:selector': { 'f:x': {} } } } };
+  const write = writeContext(managerFixture('b', 'Update'));
+  const [before, after] = ['1', '2'].map((x) => ({ spec: { selector: { x } } }));
+  expect(managersAfterUpdate(write, [owner], before, after).map(({ name }) => name)).toEqual(['b']);
 });

@@ -2,6 +2,7 @@ import type { Schema } from '../schema.ts';
 import { shortenText } from '../shorten.ts';
 import type { Steps } from '../steps.ts';
 import { statusError, type StatusError } from '../status.ts';
+import { withWholeAtomicValues } from './atomic-values.ts';
 import { changedFields, compareObjects, excludeFields, type Comparison } from './compare.ts';
 import { toFieldSet, withNamedFields } from './to-field-set.ts';
 import {
@@ -65,13 +66,14 @@ interface Conflict {
  */
 export function managersAfterUpdate(
   write: WriteContext,
-  managers: readonly FieldManager[],
+  stored: readonly FieldManager[],
   live: unknown,
   next: unknown,
 ): readonly FieldManager[] {
   const comparison = excludeFields(compareObjects(write.schema, live, next), write.resetFields);
   const changed = changedFields(comparison);
-  if (isEmptyFieldSet(changed) && isEmptyFieldSet(comparison.removed)) return managers;
+  if (isEmptyFieldSet(changed) && isEmptyFieldSet(comparison.removed)) return stored;
+  const managers = adaptToSchemas(write, stored);
   const ownedSet = withoutSystemFields(changed);
   // Fields that are only added are already sorted.
   const isOnlyAdded = isEmptyFieldSet(withoutSystemFields(comparison.modified));
@@ -93,6 +95,13 @@ export function managersAfterUpdate(
     fields: isOrdered ? fields : sortFieldSet(fields),
   };
   return capUpdateManagers([...others, newManager]);
+}
+
+function adaptToSchemas(write: WriteContext, managers: readonly FieldManager[]): FieldManager[] {
+  return managers.map((manager) => {
+    const schema = versionedSchemaOf(write, manager.apiVersion)?.schema;
+    return schema === undefined ? manager : { ...manager, fields: withWholeAtomicValues(manager.fields, schema) };
+  });
 }
 
 /**
@@ -162,7 +171,7 @@ export type ApplyResult =
  */
 export function* applyConfiguration(
   write: WriteContext,
-  managers: readonly FieldManager[],
+  stored: readonly FieldManager[],
   live: unknown,
   config: unknown,
   force: boolean,
@@ -172,6 +181,7 @@ export function* applyConfiguration(
   yield;
   const set = recursiveDifference(toFieldSet(schema, config), resetFields);
   yield;
+  const managers = adaptToSchemas(write, stored);
   const previousManager = managers.find((manager) => isSameManager(manager, writer));
   const others = managers.filter((manager) => manager !== previousManager);
   const previousWithoutReset = previousManager && {

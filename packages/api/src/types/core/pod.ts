@@ -142,7 +142,13 @@ export const PodSpec = object(
     ),
     imagePullSecrets: optional(
       15,
-      list(LocalObjectReference, { listType: 'map', mapKeys: ['name'], patchStrategy: 'merge', patchMergeKey: 'name' }),
+      list(LocalObjectReference, {
+        listType: 'map',
+        mapKeys: ['name'],
+        mapKeyDefaults: { name: '' },
+        patchStrategy: 'merge',
+        patchMergeKey: 'name',
+      }),
       'Secrets in the same namespace with credentials for pulling the images.',
     ),
     initContainers: optional(

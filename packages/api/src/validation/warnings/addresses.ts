@@ -1,11 +1,16 @@
 import { bitsOf, formatIp, networkOf, parseCidr, parseIp, unmapIp } from '@wherry/basics/ip';
 import { toCanonicalIp } from '../ip.ts';
 
-/** Warns of IPv6 addresses that are not written in the canonical form, because other programs compare them as text. */
+/** Warns of addresses that are not written in the canonical form, because other programs compare them as text. */
 export function* addressWarnings(address: string | undefined, path: string): Iterable<string> {
-  if (address === undefined || parseIp(address)?.family !== 6) return;
-  const canonical = toCanonicalIp(address);
-  if (canonical !== address)
+  if (address === undefined) return;
+  const withoutZeros = address.replaceAll(/\b0+(?=\d)/g, '');
+  if (parseIp(withoutZeros) === undefined) return;
+  const canonical = toCanonicalIp(withoutZeros);
+  if (canonical === address) return;
+  if (!canonical.includes(':'))
+    yield `${path}: non-standard IP address ${JSON.stringify(address)} is invalid: use ${JSON.stringify(canonical)}`;
+  else
     yield `${path}: IPv6 address ${JSON.stringify(address)} should be in RFC 5952 canonical format (${JSON.stringify(canonical)})`;
 }
 

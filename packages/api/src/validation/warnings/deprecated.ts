@@ -1,17 +1,22 @@
-/** Node labels of earlier versions, with their replacements. */
-const renamedLabels: Readonly<Record<string, readonly [since: string, instead: string]>> = {
-  'beta.kubernetes.io/arch': ['v1.14', 'kubernetes.io/arch'],
-  'beta.kubernetes.io/os': ['v1.14', 'kubernetes.io/os'],
-  'beta.kubernetes.io/instance-type': ['v1.17', 'node.kubernetes.io/instance-type'],
-  'failure-domain.beta.kubernetes.io/region': ['v1.17', 'topology.kubernetes.io/region'],
-  'failure-domain.beta.kubernetes.io/zone': ['v1.17', 'topology.kubernetes.io/zone'],
-};
+/** Node labels of earlier versions, with the text of the warning. */
+const deprecatedLabels = new Map([
+  ['app.kubernetes.io/created-by', 'deprecated since v1.9'],
+  ['beta.kubernetes.io/arch', renamed('v1.14', 'kubernetes.io/arch')],
+  ['beta.kubernetes.io/os', renamed('v1.14', 'kubernetes.io/os')],
+  ['beta.kubernetes.io/instance-type', renamed('v1.17', 'node.kubernetes.io/instance-type')],
+  ['failure-domain.beta.kubernetes.io/region', renamed('v1.17', 'topology.kubernetes.io/region')],
+  ['failure-domain.beta.kubernetes.io/zone', renamed('v1.17', 'topology.kubernetes.io/zone')],
+  ['node-role.kubernetes.io/master', 'use "node-role.kubernetes.io/control-plane" instead'],
+  ['scheduler.alpha.kubernetes.io/preferAvoidPods', 'deprecated since v1.22; use Taints and Tolerations instead'],
+]);
+
+function renamed(since: string, instead: string): string {
+  return `deprecated since ${since}; use "${instead}" instead`;
+}
 
 /** Returns the deprecation warning for a node label, or undefined if the label is not deprecated. */
 export function labelDeprecation(label: string): string | undefined {
-  if (label === 'node-role.kubernetes.io/master') return 'use "node-role.kubernetes.io/control-plane" instead';
-  const renamed = Object.hasOwn(renamedLabels, label) ? renamedLabels[label] : undefined;
-  return renamed && `deprecated since ${renamed[0]}; use "${renamed[1]}" instead`;
+  return deprecatedLabels.get(label);
 }
 
 /** Volume types that upstream has removed, with the text of the warning. */

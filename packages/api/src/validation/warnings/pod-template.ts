@@ -1,4 +1,10 @@
-import { isDns1123Label, isLabelValue, quantityMilliValue, type TemplateMeta } from '@wherry/apimachinery';
+import {
+  isDns1123Label,
+  isLabelValue,
+  quantityMilliValue,
+  type LabelSelector,
+  type TemplateMeta,
+} from '@wherry/apimachinery';
 import type { Container, ContainerPort, EnvVar } from '../../types/core/container.ts';
 import type { Pod, PodSpec, PodTemplateSpec } from '../../types/core/pod.ts';
 import type { PersistentVolumeClaimSpec } from '../../types/core/persistent-volume-claim.ts';
@@ -74,14 +80,22 @@ function* nodeAffinityWarnings(affinity: NodeAffinity | undefined, path: string)
   for (const [i, term] of required.entries())
     yield* nodeTermWarnings(term, `${path}.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[${i}]`);
   const preferred = affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
-  for (const [i, { preference }] of preferred.entries())
-    yield* nodeTermWarnings(preference, `${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}].preference`);
+  for (const [i, { preference }] of preferred.entries()) {
+    const at = `${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}].preference`;
+    yield* nodeTermWarnings(preference, at);
+    yield* labelValueWarnings(preference, at);
+  }
 }
 
-export function* nodeTermWarnings(term: NodeSelectorTerm, path: string): Iterable<string> {
-  for (const [i, { key, values = [] }] of (term.matchExpressions ?? []).entries()) {
+export function* nodeTermWarnings(term: NodeSelectorTerm | LabelSelector, path: string): Iterable<string> {
+  for (const [i, { key }] of (term.matchExpressions ?? []).entries()) {
     const why = labelDeprecation(key);
     if (why !== undefined) yield `${path}.matchExpressions[${i}].key: ${key} is ${why}`;
+  }
+}
+
+function* labelValueWarnings(term: NodeSelectorTerm, path: string): Iterable<string> {
+  for (const [i, { values = [] }] of (term.matchExpressions ?? []).entries()) {
     for (const [j, value] of values.entries())
       for (const problem of isLabelValue(value))
         yield `${path}.matchExpressions[${i}].values[${j}]: ${value} is invalid, ${problem}`;
@@ -117,9 +131,17 @@ function* annotationWarnings(
     if (container.securityContext?.seccompProfile === undefined && has(ofSeccomp))
       yield `${path}[${ofSeccomp}]: ${seccomp}`;
     const ofAppArmor = `${containerAppArmor}${container.name}`;
-    if (has(ofAppArmor))
+    if (!has(ofAppArmor) || container.securityContext?.appArmorProfile !== undefined) continue;
+    if (annotations[ofAppArmor] !== podProfileAsAnnotation(spec))
       yield `${path}[${ofAppArmor}]: deprecated since v1.30; use the "appArmorProfile" field instead`;
   }
+}
+
+function podProfileAsAnnotation({ securityContext }: PodSpec): string | undefined {
+  const profile = securityContext?.appArmorProfile;
+  if (profile === undefined) return undefined;
+  if (profile.type === 'Localhost') return `localhost/${profile.localhostProfile}`;
+  return profile.type === 'Unconfined' ? 'unconfined' : 'runtime/default';
 }
 
 function* listWarnings(spec: PodSpec, path: string): Iterable<string> {
@@ -189,7 +211,7 @@ interface PlacedPort {
 const maxComparedPorts = 16;
 
 /**
- * Warns of container ports that are defined twice or have the same name.
+ * Warns of container ports that are defined twice, have the same name, or have a host's address without a port.
  * @param ports the ports of the containers so far, by port number and protocol
  * @param names the path of the first port with a name, by name
  */
@@ -201,14 +223,16 @@ function* portWarnings(
 ): Iterable<string> {
   for (const [i, port] of (container.ports ?? []).entries()) {
     const at = `${path}.ports[${i}]`;
-    const key = `${port.containerPort}/${port.protocol ?? 'TCP'}`;
+    const { name = '', containerPort, protocol = 'TCP', hostIP, hostPort } = port;
+    if (hostIP && !hostPort)
+      yield `${at}: hostIP set without hostPort: {Name:${name} HostPort:0 ContainerPort:${containerPort} Protocol:${protocol} HostIP:${hostIP}}`;
+    const key = `${containerPort}/${protocol}`;
     const others = ports.get(key) ?? [];
     if (others.length < maxComparedPorts) ports.set(key, [...others, { port, path: at }]);
     for (const other of others) {
       const overlap = overlapOf(port, other.port);
       if (overlap !== undefined) yield `${at}: ${overlap} port definition with ${other.path}`;
     }
-    const { name = '' } = port;
     const first = names.get(name);
     if (first !== undefined)
       yield `${at}: duplicate port name ${JSON.stringify(name)} with ${first}, services and probes that select ports by name will use ${first}`;

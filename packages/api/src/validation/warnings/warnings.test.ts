@@ -193,6 +193,7 @@ test.each<[string, string[], string[]]>([
   [
     'annotations that fields replace',
     about('networking.k8s.io/Ingress', {
+      spec: {},
       metadata: { name: 'a', annotations: { 'kubernetes.io/ingress.class': 'b' } },
     }),
     [`annotation "kubernetes.io/ingress.class" is deprecated, please use 'spec.ingressClassName' instead`],
@@ -234,4 +235,120 @@ test('the work for ports that do not conflict grows with their number and no fas
     return reads;
   };
   expect(readsFor(2_000)).toBeLessThan(12 * readsFor(200));
+});
+
+const ingressClass = { metadata: { annotations: { 'kubernetes.io/ingress.class': 'a' } } };
+const appArmor = { 'container.apparmor.security.beta.kubernetes.io/c': 'localhost/a' };
+const profile = (localhostProfile: string) => ({
+  securityContext: { appArmorProfile: { type: 'Localhost', localhostProfile } },
+});
+const template = { spec: { containers: [] } };
+const oldLabel = { 'beta.kubernetes.io/os': 'linux' };
+const daemonSet = (generation: number, nodeSelector: object) => ({
+  metadata: { name: 'a', generation },
+  spec: { template: { spec: { containers: [], nodeSelector } } },
+});
+const oddTerm = { matchExpressions: [{ key: 'a', operator: 'Gt', values: ['-1'] }] };
+const byName = { addressType: 'FQDN' };
+const withTokens = { spec: { tokenRequests: [{ audience: 'a' }] } };
+const quota = (hard: object) => about('ResourceQuota', { spec: { hard } });
+const slice = (manager: string) =>
+  about('discovery.k8s.io/EndpointSlice', {
+    metadata: { labels: { 'endpointslice.kubernetes.io/managed-by': manager } },
+    endpoints: [{ addresses: ['FD00::1'] }],
+  });
+const keyPair = (certificate: string, key: string) => {
+  const pem = (type: string) => btoa(`-----BEGIN ${type}-----\nAA==\n-----END ${type}-----\n`);
+  return about('Secret', { type: 'kubernetes.io/tls', data: { 'tls.crt': pem(certificate), 'tls.key': pem(key) } });
+};
+const twice = (kind: string, object: object) => about(kind, object, object);
+
+test.each<{ text: string; warned: string[]; quiet: string[] }>([
+  {
+    text: 'spec.ingressClassName',
+    warned: about('networking.k8s.io/Ingress', { ...ingressClass, spec: {} }),
+    quiet: about('networking.k8s.io/Ingress', { ...ingressClass, spec: { ingressClassName: 'a' } }),
+  },
+  { text: 'appArmorProfile', warned: pod(container({}), appArmor), quiet: pod(container(profile('a')), appArmor) },
+  {
+    text: 'deprecated since v1.30',
+    warned: pod({ ...container({}), ...profile('b') }, appArmor),
+    quiet: pod({ ...container({}), ...profile('a') }, appArmor),
+  },
+  {
+    text: '-1 is invalid',
+    warned: pod({
+      affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ preference: oddTerm }] } },
+    }),
+    quiet: about('PersistentVolume', { spec: { nodeAffinity: { required: { nodeSelectorTerms: [oddTerm] } } } }),
+  },
+  {
+    text: 'hostIP set without hostPort: {Name: HostPort:0 ContainerPort:80 Protocol:TCP HostIP:10.0.0.1}',
+    warned: pod(container({ ports: [{ containerPort: 80, hostIP: '10.0.0.1' }] })),
+    quiet: pod(container({ ports: [{ containerPort: 80, hostIP: '10.0.0.1', hostPort: 80 }] })),
+  },
+  {
+    text: 'deprecated since v1.9',
+    warned: pod({ nodeSelector: { 'app.kubernetes.io/created-by': 'a' } }),
+    quiet: pod({ nodeSelector: { 'app.kubernetes.io/managed-by': 'a' } }),
+  },
+  {
+    text: 'nodeSelector[beta.kubernetes.io/os]',
+    warned: about('apps/DaemonSet', daemonSet(2, oldLabel), daemonSet(1, {})),
+    quiet: about('apps/DaemonSet', daemonSet(2, oldLabel), daemonSet(1, oldLabel)),
+  },
+  ...['apps/ReplicaSet', 'ReplicationController'].map((kind) => ({
+    text: 'a DNS label is recommended',
+    warned: about(kind, { metadata: { name: 'a.b' }, spec: { template } }),
+    quiet: twice(kind, { metadata: { name: 'a.b' }, spec: { template } }),
+  })),
+  {
+    text: 'retains all historical revisions',
+    warned: twice('apps/StatefulSet', { spec: { template, revisionHistoryLimit: -1 } }),
+    quiet: twice('apps/StatefulSet', { spec: { template, revisionHistoryLimit: 0 } }),
+  },
+  {
+    text: 'FQDN endpoints are deprecated',
+    warned: about('discovery.k8s.io/EndpointSlice', byName),
+    quiet: twice('discovery.k8s.io/EndpointSlice', byName),
+  },
+  { text: 'RFC 5952', warned: slice('me'), quiet: slice('endpointslice-controller.k8s.io') },
+  {
+    text: 'spec.loadBalancerIP: non-standard IP address "010.0.0.1" is invalid: use "10.0.0.1"',
+    warned: about('Service', { spec: { loadBalancerIP: '010.0.0.1' } }),
+    quiet: about('Service', { spec: { loadBalancerIP: '10.0.0.1' } }),
+  },
+  {
+    text: 'ResourceQuota cpu (2) should be less than limits.cpu (1500m)',
+    warned: quota({ cpu: '2', 'limits.cpu': '1500m' }),
+    quiet: quota({ cpu: '2', 'requests.cpu': '1', 'limits.cpu': '1500m' }),
+  },
+  {
+    text: 'spec.serviceAccountTokenInSecrets is unset',
+    warned: about('storage.k8s.io/CSIDriver', withTokens),
+    quiet: twice('storage.k8s.io/CSIDriver', withTokens),
+  },
+  {
+    text: 'nodeTopology.matchLabels',
+    warned: about('storage.k8s.io/CSIStorageCapacity', { nodeTopology: { matchLabels: oldLabel } }),
+    quiet: about('storage.k8s.io/CSIStorageCapacity', { nodeTopology: { matchLabels: { a: 'b' } } }),
+  },
+  {
+    text: 'driver names should be lowercase',
+    warned: about('resource.k8s.io/ResourceSlice', { spec: { driver: 'GPU.example.com' } }),
+    quiet: about('resource.k8s.io/ResourceSlice', { spec: { driver: 'gpu.example.com' } }),
+  },
+  {
+    text: 'PEM inputs may have been switched',
+    warned: keyPair('PRIVATE KEY', 'CERTIFICATE'),
+    quiet: keyPair('CERTIFICATE', 'PRIVATE KEY'),
+  },
+  {
+    text: 'found a certificate rather than a key',
+    warned: keyPair('CERTIFICATE', 'CERTIFICATE'),
+    quiet: keyPair('CERTIFICATE', 'EC PRIVATE KEY'),
+  },
+])('the warning $text has the condition of upstream', ({ text, warned, quiet }) => {
+  expect(warned.join()).toContain(text);
+  expect(quiet.join()).not.toContain(text);
 });

@@ -1,18 +1,19 @@
-import type { KubeObject } from '@wherry/apimachinery';
+import { compareQuantities, semanticEqual, type KubeObject } from '@wherry/apimachinery';
 import type { Resource } from '../../resource.ts';
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../../types/apps.ts';
 import type { CronJob, Job, JobSpec } from '../../types/batch.ts';
-import type { Secret } from '../../types/core/config.ts';
 import type { Node } from '../../types/core/node.ts';
 import type { PersistentVolumeClaim } from '../../types/core/persistent-volume-claim.ts';
 import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
 import type { PodTemplate } from '../../types/core/pod.ts';
+import type { ResourceQuota } from '../../types/core/quota.ts';
 import type { ReplicationController } from '../../types/core/replication-controller.ts';
 import type { Endpoints, Service } from '../../types/core/service.ts';
 import type { EndpointSlice } from '../../types/discovery.ts';
 import type { Ingress, NetworkPolicy, NetworkPolicyPeer } from '../../types/networking.ts';
 import type { RuntimeClass } from '../../types/node.ts';
-import type { StorageClass } from '../../types/storage.ts';
+import type { ResourceSlice } from '../../types/resource-slice.ts';
+import type { CSIDriver, CSIStorageCapacity, StorageClass } from '../../types/storage.ts';
 import { isFinalizerWithoutPath } from '../metadata.ts';
 import { addressWarnings, cidrWarnings } from './addresses.ts';
 import { admissionWarnings } from './admission.ts';
@@ -24,6 +25,7 @@ import {
   podWarnings,
   podTemplateWarnings,
 } from './pod-template.ts';
+import { secretWarnings } from './tls-secret.ts';
 import { unsupportedWarnings } from './unsupported.ts';
 
 /** A response has room for fewer warnings. The search ends here, because an object can have very many. */
@@ -59,10 +61,10 @@ function finalizerWarnings({ metadata }: KubeObject, old: KubeObject | undefined
   const known = new Set(old?.metadata.finalizers);
   return (metadata.finalizers ?? [])
     .filter((name) => isFinalizerWithoutPath(name) && !known.has(name))
-    .map(
-      (name) =>
-        `metadata.finalizers: ${JSON.stringify(name)}: prefer a domain-qualified finalizer name including a path (/) to avoid accidental conflicts with other finalizer writers`,
-    );
+    .map((name) => {
+      const path = name.includes('.') ? ' including a path (/)' : '';
+      return `metadata.finalizers: ${JSON.stringify(name)}: prefer a domain-qualified finalizer name${path} to avoid accidental conflicts with other finalizer writers`;
+    });
 }
 
 type Finder<T> = (object: T, old: T | undefined) => Iterable<string>;
@@ -84,40 +86,51 @@ function storageClassWarning(object: KubeObject): Iterable<string> {
  */
 function ofTemplate<T extends KubeObject>(find: (object: T, isNew: boolean) => Iterable<string>): Finder<T> {
   return function* (object, old) {
-    if (old === undefined || old.metadata.generation !== object.metadata.generation)
-      yield* find(object, old === undefined);
+    if (hasNewSpec(object, old)) yield* find(object, old === undefined);
   };
 }
+
+function hasNewSpec(object: KubeObject, old: KubeObject | undefined): boolean {
+  return old === undefined || old.metadata.generation !== object.metadata.generation;
+}
+
+const replicaWarnings = ofTemplate<Deployment | ReplicaSet | ReplicationController>(function* (workload, isNew) {
+  if (isNew) yield* hostnameWarnings(workload.metadata.name, podNames);
+  yield* podTemplateWarnings(workload.spec.template, 'spec.template');
+});
+
+/** These controllers only copy addresses from other objects. */
+const sliceControllers = ['endpointslice-controller.k8s.io', 'endpointslicemirroring-controller.k8s.io'];
 
 const finders: Readonly<Record<string, Finder<never>>> = {
   '/Pod': (pod, old) => (old === undefined ? podWarnings(pod) : []),
   '/PodTemplate': ofTemplate<PodTemplate>(({ template }) => podTemplateWarnings(template, 'template')),
-  '/ReplicationController': ofTemplate<ReplicationController>(({ spec }) =>
-    podTemplateWarnings(spec.template, 'spec.template'),
-  ),
-  'apps/ReplicaSet': ofTemplate<ReplicaSet>(({ spec }) => podTemplateWarnings(spec.template, 'spec.template')),
-  'apps/DaemonSet': ofTemplate<DaemonSet>(({ spec }) => podTemplateWarnings(spec.template, 'spec.template')),
-  'apps/Deployment': ofTemplate<Deployment>(function* ({ metadata, spec }, isNew) {
-    if (isNew) yield* hostnameWarnings(metadata.name, podNames);
-    yield* podTemplateWarnings(spec.template, 'spec.template');
-  }),
-  'apps/StatefulSet': ofTemplate<StatefulSet>(function* ({ spec }) {
-    yield* podTemplateWarnings(spec.template, 'spec.template');
+  '/ReplicationController': replicaWarnings,
+  'apps/ReplicaSet': replicaWarnings,
+  'apps/Deployment': replicaWarnings,
+  'apps/DaemonSet': function* ({ spec }: DaemonSet, old: DaemonSet | undefined) {
+    if (!semanticEqual(spec.template, old?.spec.template)) yield* podTemplateWarnings(spec.template, 'spec.template');
+  },
+  'apps/StatefulSet': function* (set: StatefulSet, old) {
+    const { spec } = set;
+    if (hasNewSpec(set, old)) yield* podTemplateWarnings(spec.template, 'spec.template');
     for (const [i, claim] of (spec.volumeClaimTemplates ?? []).entries())
       yield* volumeClaimWarnings(claim.spec, `spec.volumeClaimTemplates[${i}]`);
     if ((spec.revisionHistoryLimit ?? 0) < 0)
       yield 'spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended';
-  }),
+  },
   'batch/Job': ofTemplate<Job>(function* ({ metadata, spec }, isNew) {
     if (isNew) yield* hostnameWarnings(metadata.name, podNames);
     yield* jobWarnings(spec, 'spec');
   }),
-  'batch/CronJob': ofTemplate<CronJob>(function* ({ metadata, spec }, isNew) {
-    if (isNew) yield* hostnameWarnings(metadata.name, podNames);
-    yield* jobWarnings(spec.jobTemplate.spec, 'spec.jobTemplate.spec');
+  'batch/CronJob': function* (cronJob: CronJob, old) {
+    const { metadata, spec } = cronJob;
+    if (old === undefined) yield* hostnameWarnings(metadata.name, podNames);
+    if (hasNewSpec(cronJob, old)) yield* jobWarnings(spec.jobTemplate.spec, 'spec.jobTemplate.spec');
     if (spec.schedule.includes('TZ'))
       yield 'cannot use TZ or CRON_TZ in spec.schedule, use timeZone instead, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details';
-  }),
+  },
+  '/ResourceQuota': (quota, old) => (old === undefined ? quotaWarnings(quota) : []),
   '/Service': serviceWarnings,
   '/Secret': secretWarnings,
   '/Node': nodeWarnings,
@@ -137,26 +150,45 @@ const finders: Readonly<Record<string, Finder<never>>> = {
       if (why !== undefined) yield `scheduling.nodeSelector: ${why}`;
     }
   },
-  '/Endpoints': function* ({ subsets = [] }: Endpoints) {
+  '/Endpoints': function* ({ metadata, subsets = [] }: Endpoints) {
+    if (metadata.labels?.['endpoints.kubernetes.io/managed-by'] === 'endpoint-controller') return;
     for (const [i, { addresses = [], notReadyAddresses = [] }] of subsets.entries()) {
       for (const [j, { ip }] of addresses.entries()) yield* addressWarnings(ip, `subsets[${i}].addresses[${j}].ip`);
       for (const [j, { ip }] of notReadyAddresses.entries())
         yield* addressWarnings(ip, `subsets[${i}].notReadyAddresses[${j}].ip`);
     }
   },
-  'discovery.k8s.io/EndpointSlice': function* ({ addressType, endpoints = [] }: EndpointSlice) {
-    if (addressType === 'FQDN') yield 'spec.addressType: FQDN endpoints are deprecated';
+  'discovery.k8s.io/EndpointSlice': function* ({ metadata, addressType, endpoints = [] }: EndpointSlice, old) {
+    if (old === undefined && addressType === 'FQDN') yield 'spec.addressType: FQDN endpoints are deprecated';
+    if (sliceControllers.includes(metadata.labels?.['endpointslice.kubernetes.io/managed-by'] ?? '')) return;
     for (const [i, { addresses }] of endpoints.entries())
       for (const [j, address] of addresses.entries())
         yield* addressWarnings(address, `endpoints[${i}].addresses[${j}]`);
   },
-  'networking.k8s.io/Ingress': function* ({ metadata }: Ingress, old) {
-    if (old === undefined && metadata.annotations?.['kubernetes.io/ingress.class'] !== undefined)
+  'networking.k8s.io/Ingress': function* ({ metadata, spec }: Ingress, old) {
+    if (old !== undefined || spec.ingressClassName !== undefined) return;
+    if (metadata.annotations?.['kubernetes.io/ingress.class'] !== undefined)
       yield `annotation "kubernetes.io/ingress.class" is deprecated, please use 'spec.ingressClassName' instead`;
   },
   'networking.k8s.io/NetworkPolicy': function* ({ spec }: NetworkPolicy) {
     for (const [i, rule] of (spec.ingress ?? []).entries()) yield* peerWarnings(rule.from, `spec.ingress[${i}].from`);
     for (const [i, rule] of (spec.egress ?? []).entries()) yield* peerWarnings(rule.to, `spec.egress[${i}].to`);
+  },
+  'resource.k8s.io/ResourceSlice': function* ({ spec: { driver } }: ResourceSlice) {
+    if (driver !== driver.toLowerCase())
+      yield `spec.driver: driver names should be lowercase; ${JSON.stringify(driver)} contains uppercase characters`;
+  },
+  'storage.k8s.io/CSIDriver': function* ({ spec }: CSIDriver, old: CSIDriver | undefined) {
+    if (!spec.tokenRequests?.length || semanticEqual(spec.tokenRequests, old?.spec.tokenRequests)) return;
+    if (spec.serviceAccountTokenInSecrets === undefined)
+      yield 'spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes';
+  },
+  'storage.k8s.io/CSIStorageCapacity': function* ({ nodeTopology = {} }: CSIStorageCapacity) {
+    yield* nodeTermWarnings(nodeTopology, 'nodeTopology');
+    for (const label of Object.keys(nodeTopology.matchLabels ?? {})) {
+      const why = labelDeprecation(label);
+      if (why !== undefined) yield `nodeTopology.matchLabels.${label}: ${why}`;
+    }
   },
   'storage.k8s.io/StorageClass': function* ({ allowedTopologies = [] }: StorageClass) {
     for (const [i, { matchLabelExpressions = [] }] of allowedTopologies.entries()) {
@@ -212,11 +244,21 @@ function* serviceWarnings({ metadata, spec }: Service): Iterable<string> {
     yield 'spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"';
 }
 
-function* secretWarnings({ type, data }: Secret): Iterable<string> {
-  if (type !== 'kubernetes.io/tls') return;
-  const isPem = (key: string): boolean => atob(data?.[key] ?? '').includes('-----BEGIN ');
-  if (!isPem('tls.crt')) yield 'tls: failed to find any PEM data in certificate input';
-  else if (!isPem('tls.key')) yield 'tls: failed to find any PEM data in key input';
+/** The names under which a quota can have the request for each limit. The first name that it has counts. */
+const requestNames = {
+  'limits.cpu': ['requests.cpu', 'cpu'],
+  'limits.memory': ['requests.memory', 'memory'],
+  'limits.ephemeral-storage': ['requests.ephemeral-storage'],
+};
+
+function* quotaWarnings({ spec }: ResourceQuota): Iterable<string> {
+  const hard = spec?.hard ?? {};
+  for (const [limit, names] of Object.entries(requestNames)) {
+    const request = names.find((name) => hard[name] !== undefined);
+    if (request === undefined || hard[limit] === undefined) continue;
+    if (compareQuantities(hard[request]!, hard[limit]) > 0)
+      yield `ResourceQuota ${request} (${hard[request]}) should be less than ${limit} (${hard[limit]})`;
+  }
 }
 
 function* nodeWarnings({ spec }: Node): Iterable<string> {

@@ -20,6 +20,8 @@ const CommandDefaults = object('CommandDefaults', { command, options });
 const AllowlistEntry = object('AllowlistEntry', { name: optional(string), command: optional(string) });
 
 export const preferenceVersion = 'kubectl.config.k8s.io/v1beta1';
+/** The version of kubectl 1.38. It has no field that v1beta1 lacks. */
+export const stablePreferenceVersion = 'kubectl.config.k8s.io/v1';
 export const BetaPreference = object('Preference', {
   ...typeFields,
   defaults: optional(list(CommandDefaults)),
@@ -35,7 +37,7 @@ export const AlphaPreference = object('Preference', {
   aliases: optional(list(object('AliasOverride', { ...aliasFields, flags: options }))),
 });
 
-/** The content of a kuberc of either version. */
+/** The content of a kuberc of any version. */
 export interface Preference {
   readonly defaults: readonly Static<typeof CommandDefaults>[];
   readonly aliases: readonly Static<typeof Alias>[];

@@ -10,6 +10,7 @@ import {
   emptyPreference,
   type Preference,
   preferenceVersion,
+  stablePreferenceVersion,
 } from './preference.ts';
 
 interface KubercContent {
@@ -40,8 +41,9 @@ export async function readKuberc(path: string, cwd: string): Promise<KubercConte
 
 function decodePreference(document: unknown): Decoded<Preference> {
   if (isMap(document) && document['kind'] === 'Preference') {
-    if (document['apiVersion'] === preferenceVersion) return decodeBeta(document);
-    if (document['apiVersion'] === alphaPreferenceVersion) return decodeAlpha(document);
+    const { apiVersion } = document;
+    if (apiVersion === preferenceVersion || apiVersion === stablePreferenceVersion) return decodeBeta(document);
+    if (apiVersion === alphaPreferenceVersion) return decodeAlpha(document);
   }
   return failure([`expected apiVersion ${preferenceVersion} and kind Preference`]);
 }

@@ -133,3 +133,10 @@ test('a file with any values is applied, or reported as a problem of the kuberc'
     }),
   );
 });
+
+test('a kuberc of v1 is read like one of v1beta1', async () => {
+  const fields = { defaults: [{ command: 'stock', options }], credentialPluginPolicy: 'DenyAll' };
+  prefer({ apiVersion: 'kubectl.config.k8s.io/v1', ...fields });
+  expect(await run('stock')).toMatchObject({ out: 'true shop', err: '' });
+  expect((await run('kuberc view')).out).toContain('credentialPluginPolicy: DenyAll');
+});

@@ -11,6 +11,8 @@ import type { TLSSocket } from 'node:tls';
 
 /** Maximum size of the URL and the headers of a request, as in upstream. Selectors make long URLs. */
 export const maxHeaderBytes = 1024 * 1024;
+/** Maximum number of headers, as in upstream. An impersonated user has one for each group. */
+export const maxHeaders = 16_384;
 /** Time within which a client must start HTTP/2, or send the headers of an HTTP/1.1 request. */
 export const headersTimeoutMs = 10_000;
 /** Node refills the window of a connection when data arrives, so it only limits the data in transit. */
@@ -95,7 +97,7 @@ export const http2Options = {
     initialWindowSize: 256 * 1024,
     maxHeaderListSize: maxHeaderBytes,
   },
-  maxHeaderListPairs: 4_000,
+  maxHeaderListPairs: maxHeaders,
   // A client that cancels more streams at once, and after that in each second, is disconnected (CVE-2023-44487).
   streamResetBurst: 1_000,
   streamResetRate: 33,

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { connect as connect2, constants, type ClientHttp2Session } from 'node:http2';
 import { connect } from 'node:tls';
 import { configMaps } from '@wherry/api';
@@ -46,6 +47,24 @@ test.each([
   expect(answer.slice(0, answer.indexOf('\r\n'))).toBe(`HTTP/1.1 ${status}`);
   expect(answer).toContain('text/plain');
   expect(answer.endsWith(`\r\n\r\n${status}`)).toBe(true);
+});
+
+test.each([
+  [16_000, 403],
+  [17_000, 431],
+])('over HTTP/1.1, no header is dropped after %i groups: the status is %i', async (count, code) => {
+  const headers = `${'impersonate-group: g\r\n'.repeat(count)}impersonate-user: guest\r\n`;
+  const answer = await raw(`GET ${maps} HTTP/1.1\r\nhost: x\r\nconnection: close\r\n${headers}\r\n`);
+  expect(answer.slice(0, 12)).toBe(`HTTP/1.1 ${code}`);
+});
+
+test('over HTTP/2, a user can be impersonated with 16,000 groups', async ({ onTestFinished }) => {
+  const session = connect2(`https://127.0.0.1:${cluster.server.port}`, { ...tls(), maxSendHeaderBlockLength: 2 ** 20 });
+  onTestFinished(() => session.destroy());
+  const groups = [...Array<string>(16_000).fill('g'), 'system:masters'];
+  const stream = session.request({ ':path': maps, 'impersonate-user': 'guest', 'impersonate-group': groups });
+  const [headers] = await once(stream, 'response');
+  expect(headers[':status']).toBe(200);
 });
 
 test.each(['PROPFIND', 'TRACE', 'OPTIONS', 'SEARCH'])('the HTTP method %s is not allowed', async (method) => {

@@ -9,7 +9,7 @@ import type { Response } from '../request/context.ts';
 import { errorAnswer } from '../request/error-status.ts';
 import type { App } from './app.ts';
 import { closeWhenCertificateBecomesValid } from './early-certificate.ts';
-import { headersTimeoutMs, http2Options, maxHeaderBytes, openSession } from './http2.ts';
+import { headersTimeoutMs, http2Options, maxHeaderBytes, maxHeaders, openSession } from './http2.ts';
 import type { RequestState } from './request-state.ts';
 import { sendAnswer } from './respond.ts';
 
@@ -65,8 +65,8 @@ export function createApp(options: AppOptions): App {
     app.addHttpMethod(method, { hasBody: false, overrideExisting: true });
   const { server } = app;
   server.on('session', openSession);
-  // Node ignores this option of an HTTP/2 server.
-  Object.assign(server, { shouldUpgradeCallback: options.takesUpgrade });
+  // Node ignores these options of an HTTP/2 server.
+  Object.assign(server, { shouldUpgradeCallback: options.takesUpgrade, maxHeadersCount: maxHeaders });
   // Clients that do not speak TLS, or disconnect during the handshake, are no error.
   server.removeAllListeners('tlsClientError').on('tlsClientError', (_error, socket: TLSSocket) => socket.destroy());
   // Over HTTP/2, any word can be a method. fastify would answer unknown ones with its own 404.

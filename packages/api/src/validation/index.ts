@@ -295,7 +295,12 @@ export { validateApproval } from './apiserver/certificates.ts';
 export { validateAnnotations, validateLabels } from './metadata.ts';
 export { validateDomainPrefixedPath } from './rules.ts';
 export { addedErrors } from './stored-errors.ts';
-export { validateBinding, validatePodEphemeralContainersUpdate, validatePodResize } from './pod/subresources.ts';
+export {
+  validateBinding,
+  validateBoundPod,
+  validatePodEphemeralContainersUpdate,
+  validatePodResize,
+} from './pod/subresources.ts';
 
 type ValidatedResource = Pick<Resource, 'group' | 'kind' | 'namespaced' | 'rules' | 'custom'> &
   Partial<Pick<Resource, 'version'>>;

@@ -81,7 +81,8 @@ function readHeaders(raw: readonly string[]): ImpersonatedUser | undefined {
     else if (header === 'impersonate-group') wanted.groups.push(value);
     else if (header.startsWith(extraHeaderPrefix)) {
       const key = unescape(header.slice(extraHeaderPrefix.length));
-      wanted.extra.set(key, [...(wanted.extra.get(key) ?? []), value]);
+      if (!wanted.extra.has(key)) wanted.extra.set(key, []);
+      wanted.extra.get(key)!.push(value);
     }
   }
   const { name, groups, uid, extra } = wanted;

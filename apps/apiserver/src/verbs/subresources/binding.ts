@@ -1,5 +1,5 @@
 import { Binding, type Pod, type PodCondition } from '@wherry/api';
-import { badRequest, clone, conflict, invalid, noSuchPath, success } from '@wherry/apimachinery';
+import { badRequest, clone, conflict, invalid, noSuchPath, success, type FieldError } from '@wherry/apimachinery';
 import { mutate, validate } from '../../admission/chain.ts';
 import type { ServerRegistry } from '../../admission/plugin.ts';
 import { parseBody } from '../../encoding/body.ts';
@@ -48,17 +48,23 @@ async function assign(
   const meta = binding.metadata;
   const request = { ...admissionRequestFor(context, served, 'binding', binding, Binding), name };
   await mutate(registry, request);
-  const errors = (await loadValidation()).validateBinding(binding);
-  if (errors.length > 0) throw invalid({ group: '', kind: 'Binding' }, name, errors);
+  const { validateBinding, validateBoundPod } = await loadValidation();
+  rejectErrors(name, validateBinding(binding));
   await validate(registry, request);
   const options = { ...writeOptionsOf(context), subresource: 'binding', raw: true };
   await updateObject(registry, served, cacheKey(served, namespace, name), name, options, (old) => {
     if ((meta.uid ?? '') !== '' && meta.uid !== old.metadata.uid) {
       throw otherUidError(served, name, meta.uid, old.metadata.uid);
     }
-    return bound(clone(old) as Pod, binding, context.now);
+    const pod = bound(clone(old) as Pod, binding, context.now);
+    rejectErrors(name, validateBoundPod(pod, old as Pod));
+    return pod;
   });
   return jsonAnswer(201, { ...success(), code: 201 });
+}
+
+function rejectErrors(name: string, errors: FieldError[]): void {
+  if (errors.length > 0) throw invalid({ group: '', kind: 'Binding' }, name, errors);
 }
 
 function bound(pod: Pod, binding: Binding, now: Date): Pod {

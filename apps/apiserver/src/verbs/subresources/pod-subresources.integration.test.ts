@@ -162,6 +162,24 @@ test('a POST to the resource bindings binds the pod that the body names', async 
   expect(isNotFound(error)).toBe(true);
 });
 
+test.each([
+  ['label', { labels: { rack: 'row 1, left' } }, 'metadata.labels: Invalid value'],
+  ['key', { annotations: { 'a b': '' } }, 'metadata.annotations: Invalid value'],
+  ['size', { annotations: { second: 'x'.repeat(200_000) } }, 'metadata.annotations: Too long'],
+  ['cost', { annotations: { 'controller.kubernetes.io/pod-deletion-cost': 'x' } }, 'must be a 32bit integer'],
+  ['mirror', { annotations: { 'kubernetes.io/config.mirror': 'x' } }, 'may not add mirror pod annotation'],
+])('a Binding cannot give a pod metadata that an update could not: %s', async (name, metadata, message) => {
+  const annotations = { first: 'x'.repeat(200_000) };
+  await cluster.client.resource(pods).create({ ...pod(name), metadata: { name, namespace: 'default', annotations } });
+  const bind = (meta: object) => {
+    const body = { metadata: { name, ...meta }, target: { name: 'n1' } };
+    return cluster.client.request({ method: 'POST', path: pathOf(name, 'binding'), body });
+  };
+  const { status } = await refusal(bind(metadata));
+  expect(status).toMatchObject({ code: 422, details: { kind: 'Binding' }, message: expect.stringContaining(message) });
+  await bind({ labels: { rack: 'left' } });
+});
+
 test('StatefulSets and ReplicationControllers can be scaled through /scale', async () => {
   const labels = { app: 'scaled' };
   const template = { metadata: { name: '', labels }, spec: { containers: [{ name: 'a', image: 'i:1' }] } };

@@ -11,10 +11,11 @@ import {
 import { isSidecar, podQosClass } from '../../logic/pod-requests.ts';
 import type { Container, ResourceRequirements } from '../../types/core/container.ts';
 import type { Binding, Pod, PodSpec } from '../../types/core/pod.ts';
+import { validateAnnotations, validateLabels } from '../metadata.ts';
 import { validateDns1123Subdomain, type FieldErrors } from '../rules.ts';
 import { formatSpecDifference } from '../spec-difference.ts';
 import { errorsAddedByUpdate } from '../stored-errors.ts';
-import { mirrorPodAnnotation } from './annotations.ts';
+import { mirrorPodAnnotation, validatePodAnnotations, validatePodAnnotationsUpdate } from './annotations.ts';
 import { validatePodSpec } from './pod-spec.ts';
 import { findByName } from '../lookups.ts';
 
@@ -193,4 +194,15 @@ export function validateBinding({ target }: Binding): FieldError[] {
   if (target.name) errors.push(...validateDns1123Subdomain(target.name, 'target.name'));
   else errors.push(fieldRequired('target.name'));
   return errors;
+}
+
+/** Validates the labels and annotations that a Binding has added to a pod, by the rules for an update of the pod. */
+export function validateBoundPod(pod: Pod, old: Pod): FieldError[] {
+  function* validate({ metadata: { labels, annotations }, spec }: Pod): FieldErrors {
+    yield* validateLabels(labels, 'metadata.labels');
+    yield* validateAnnotations(annotations, 'metadata.annotations');
+    yield* validatePodAnnotations(annotations, spec, 'metadata.annotations');
+    yield* validatePodAnnotationsUpdate(annotations, old.metadata.annotations);
+  }
+  return firstFieldErrors(errorsAddedByUpdate(validate, pod, old));
 }

@@ -11,11 +11,14 @@ test('local requests are accepted, and requests from other websites are rejected
     expect(filter({ ...request, host })).toBe(false);
 });
 
-test('commands in containers are rejected by default', () => {
-  const exec = { ...request, path: '/api/v1/namespaces/default/pods/web/exec' };
-  expect(createProxyFilter(defaultProxyFilter)(exec)).toBe(false);
-  expect(createProxyFilter({ ...defaultProxyFilter, 'reject-paths': '^$' })(exec)).toBe(true);
-});
+test.each(['/api/v1/namespaces/default/pods/web/exec', '/api/v1/nodes/n/proxy/run/default/web/c'])(
+  'a command in a container is rejected by default: %s',
+  (path) => {
+    const exec = { ...request, path };
+    expect(createProxyFilter(defaultProxyFilter)(exec)).toBe(false);
+    expect(createProxyFilter({ ...defaultProxyFilter, 'reject-paths': '^$' })(exec)).toBe(true);
+  },
+);
 
 test('a path with escapes is checked like the same path without them', () => {
   const filter = createProxyFilter(defaultProxyFilter);

@@ -16,7 +16,7 @@ export const defaultProxyFilter: ProxyFilterFlags = {
   'accept-hosts': '^localhost$,^127\\.0\\.0\\.1$,^\\[::1\\]$',
   'accept-paths': '^.*',
   'reject-methods': '^$',
-  'reject-paths': '^/api/.*/pods/.*/exec,^/api/.*/pods/.*/attach',
+  'reject-paths': '^/api/.*/pods/.*/exec,^/api/.*/pods/.*/attach,^/api/.*/nodes/.*/proxy/run',
 };
 
 export interface ProxyRequest {

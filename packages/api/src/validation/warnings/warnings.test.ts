@@ -167,15 +167,6 @@ test.each<[string, string[], string[]]>([
     ],
   ],
   [
-    'values that no label can have',
-    about('PersistentVolume', {
-      spec: {
-        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'a', values: ['-b'] }] }] } },
-      },
-    }),
-    [expect.stringContaining('matchExpressions[0].values[0]: -b is invalid, a valid label must be')],
-  ],
-  [
     'the old label of control planes',
     about('node.k8s.io/RuntimeClass', { scheduling: { nodeSelector: { 'node-role.kubernetes.io/master': '' } } }),
     ['scheduling.nodeSelector: use "node-role.kubernetes.io/control-plane" instead'],

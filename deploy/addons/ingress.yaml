@@ -51,6 +51,8 @@ metadata:
 spec:
   # Ingresses get the address of this Service.
   type: LoadBalancer
+  # Traefik sees the addresses of clients. A Service of 0.4.0 or older keeps Cluster (docs/ingress.md).
+  externalTrafficPolicy: Local
   ipFamilyPolicy: PreferDualStack
   selector: { app.kubernetes.io/name: traefik }
   ports:
@@ -101,6 +103,9 @@ spec:
             - --entrypoints.web.address=:8000
             - --entrypoints.websecure.address=:8443
             - --entrypoints.websecure.http.tls=true
+            # This time covers the whole body of a request. The default of a minute cuts slow uploads.
+            - --entrypoints.web.transport.respondingtimeouts.readtimeout=1h
+            - --entrypoints.websecure.transport.respondingtimeouts.readtimeout=1h
             - --entrypoints.traefik.address=:8080
             - --ping=true
             - --providers.kubernetesingress=true

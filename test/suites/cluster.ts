@@ -58,11 +58,11 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'traefik-kinds',
     level: 'all',
-    minutes: 1,
+    minutes: 2,
     files: 'test/cluster/traefik-kinds/*.test.ts',
     covers: ['apps/wherry/src/add-ons/ingress', 'deploy/addons/{ingress,gateway}.yaml'],
     withoutRoot: true,
-    programs: ['helm', 'traefik', 'kubectl-1.36'],
+    programs: ['helm', 'traefik', 'kubectl-1.36', 'curl'],
   },
   {
     name: 'restarts',

@@ -46,21 +46,28 @@ function setCredentials(stringData: Record<string, string>): Promise<string> {
 }
 
 /** Requests a site as a browser does, and returns the serial number of its certificate. */
-async function visit(name: string, { rootFile } = authority): Promise<string> {
+async function visit(name: string, { rootFile } = authority, { address } = plane): Promise<string> {
   const headers = { host: `${name}.example.com` };
   const signal = AbortSignal.timeout(20_000);
-  const request = get({ host: plane.address, headers, ca: readFileSync(rootFile), agent: false, signal });
+  const request = get({ host: address, headers, ca: readFileSync(rootFile), agent: false, signal });
   const [response] = (await once(request, 'response')) as [IncomingMessage];
   const { serialNumber } = (response.socket as TLSSocket).getPeerCertificate();
   expect(response.resume().statusCode).toBe(200);
   return serialNumber;
 }
 
-/** The requests are spread over both pods of Traefik. */
+async function publishedHosts(): Promise<Host[]> {
+  const addresses = await system('get service traefik -o jsonpath={.status.loadBalancer.ingress[*].ip}');
+  return hosts.all.filter(({ address }) => addresses.split(/\s/).includes(address));
+}
+
+/** Each node answers with its own pod of Traefik. */
 function expectSameCertificates(): Promise<void> {
   return eventually(async () => {
+    const published = await publishedHosts();
+    expect(published.includes(plane)).toBe(true);
     for (const [name, serial] of Object.entries(serials))
-      for (let count = 0; count < 10; count++) expect(await visit(name)).toBe(serial);
+      for (const host of published) expect(await visit(name, authority, host)).toBe(serial);
   }, slowMs);
 }
 
@@ -89,7 +96,7 @@ beforeAll(async () => {
   await Promise.all(hosts.all.map(loadTraefikImage));
   cluster = await makeCluster(hosts, 1);
   await kubectl('taint node host1 node-role.kubernetes.io/control-plane-');
-  const server = 'http.createServer((_,response)=>response.end()).listen(80)';
+  const server = 'http.createServer(({headers},response)=>response.end(headers["x-real-ip"])).listen(80)';
   const onPlane = '--overrides={"spec":{"nodeName":"host1","terminationGracePeriodSeconds":1}}';
   await kubectl(`run web --image=${peerImage} ${onPlane} --command -- node -e ${server}`);
   await kubectl('expose pod web --port=80');
@@ -98,8 +105,19 @@ afterAll(async () => {
   for (const part of [authority, dns, cluster, hosts]) await part?.[Symbol.asyncDispose]();
 });
 
-test('an e-mail address brings a certificate by HTTP-01, with one order for two pods', async () => {
+test('a site sees the address of its client, through each node', async () => {
   await createIngress('www');
+  await enable('--redirect-http');
+  const flags = ['-ksS', '--noproxy', '*', '--max-time', '20', '-H', 'Host: www.example.com', '-w', ' %{local_ip}'];
+  for (const { address } of hosts.all) {
+    await eventually(async () => {
+      const [seen, real] = (await ok('curl', [...flags, `https://${address}/`])).split(' ');
+      expect(seen).toBe(real);
+    }, slowMs);
+  }
+});
+
+test('an e-mail address brings a certificate by HTTP-01, with one order for two pods', async () => {
   expect(await enable('--acme-email=owner@example.com', '--redirect-http', ...authority.flags)).toBe('');
   serials['www'] = await eventually(() => visit('www'));
   await cluster.ready('kube-system', 'app.kubernetes.io/name=traefik', 2);

@@ -8,6 +8,7 @@ import {
   serviceCidrs,
   type Service,
 } from '@wherry/api';
+import { loadBalancerPoolConfig } from '@wherry/api/load-balancer-add-on';
 import { EventRecorder, Informer, keyOf } from '@wherry/client';
 import { internalIPsOf, isUsableByLoadBalancers } from '../node-state.ts';
 import type { CloudProvider, LoadBalancer, Machine, ProviderContext } from '../provider.ts';
@@ -20,8 +21,6 @@ import { nodeAddressesInPool, parseAddressPool, type AddressPool, type ReservedR
 import { loadBalancerPorts, type ProtocolPort } from './ports.ts';
 import { NodeUsage } from './node-usage.ts';
 
-/** The ConfigMap whose key `addresses` contains the pool of addresses. */
-const poolConfig = { namespace: 'kube-system', name: 'load-balancer' } as const;
 /** Annotation with the value of the kubelet's flag --node-ip. Kubelets with --cloud-provider=external set it. */
 const givenAddress = 'alpha.kubernetes.io/provided-node-ip';
 const retryMs = 2_000;
@@ -69,8 +68,8 @@ export class HostsProvider implements CloudProvider {
       onError: (error) => log.warn({ err: error }, 'event not written'),
     });
     this.#config = new Informer(client, configMaps, {
-      namespace: poolConfig.namespace,
-      fieldSelector: `metadata.name=${poolConfig.name}`,
+      namespace: loadBalancerPoolConfig.namespace,
+      fieldSelector: `metadata.name=${loadBalancerPoolConfig.name}`,
       onError: (error, delayMs) => onError('configmaps', error, delayMs),
     });
     this.#config.addHandler({ onAdd: onChange, onUpdate: onChange, onDelete: onChange });

@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
-import { endpointSlices, ingresses } from '@wherry/api';
+import { endpointSlices, ingresses, services } from '@wherry/api';
 import { ingressCertificates } from '@wherry/api/ingress-certificates';
-import { retry } from '@wherry/basics';
+import { poll, retry } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 
 // A static import of node:http would also load Node's WebSocket client.
@@ -22,6 +22,8 @@ interface ChallengeRoute extends Listener {
 const { namespace, servingNamespace, name } = ingressCertificates;
 const challengePath = '/.well-known/acme-challenge/';
 const markHeader = 'x-route-check';
+const traefikSlices = { namespace, labelSelector: 'kubernetes.io/service-name=traefik' };
+const addressTimeoutMs = 30_000;
 const routeTimeoutMs = 120_000;
 const requestTimeoutMs = 5_000;
 
@@ -44,6 +46,17 @@ export async function routeChallenges(client: RestClient, route: ChallengeRoute,
   await client.resource(endpointSlices).patch(name, slice, { ...options, type: 'apply', force: true });
   await client.resource(ingresses).patch(name, { spec: { rules } }, { ...options, type: 'merge' });
   await waitForRoute(client, route, signal);
+  // The order goes on after this time, because a router may forward to a node port, or to a node whose pod works.
+  await poll(() => isTraefikPublished(client, signal), { timeoutMs: addressTimeoutMs, intervalMs: 500, signal });
+}
+
+/** With externalTrafficPolicy Local, a node answers only after its pod is ready and the Service has got an address. */
+export async function isTraefikPublished(client: RestClient, signal: AbortSignal): Promise<boolean> {
+  const { spec, status } = await client.resource(services).get('traefik', { namespace, signal });
+  if (spec.type === 'LoadBalancer' && !status?.loadBalancer?.ingress?.length) return false;
+  const { items } = await client.resource(endpointSlices).list({ ...traefikSlices, signal });
+  const pods = items.flatMap(({ endpoints }) => endpoints ?? []);
+  return pods.every(({ conditions }) => conditions?.ready !== false || conditions.terminating === true);
 }
 
 /** Each failed validation counts against a limit of the authority, so the route is tested first. */
@@ -70,8 +83,7 @@ async function waitForRoute(client: RestClient, route: ChallengeRoute, signal: A
 }
 
 async function readTraefikPods(client: RestClient, family: number, signal: AbortSignal): Promise<Listener[]> {
-  const labelSelector = 'kubernetes.io/service-name=traefik';
-  const { items } = await client.resource(endpointSlices).list({ namespace, labelSelector, signal });
+  const { items } = await client.resource(endpointSlices).list({ ...traefikSlices, signal });
   return items.flatMap(({ addressType, endpoints, ports }) => {
     const port = ports?.find((one) => one.name === 'web')?.port;
     if (addressType !== `IPv${family}` || port === undefined) return [];

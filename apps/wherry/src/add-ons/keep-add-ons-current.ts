@@ -4,6 +4,7 @@ import { type AddOn, addOns } from './add-on-list.ts';
 import { type AddOnRecord, readAddOnRecords, recordAppliedAddOn } from './add-on-record.ts';
 import { readMissingVersions } from './gateway/install-definitions.ts';
 import { canLoadBalancerBeIdle } from './idle-load-balancer.ts';
+import { keepTrafficPolicy } from './ingress/client-addresses.ts';
 import { installTraefikKinds } from './ingress/install-kinds.ts';
 import { wherryAppsOf, type ManifestValues, renderManifest, readChosenManifest } from './manifest.ts';
 import { withoutUnservedMetrics } from './metrics-v1.ts';
@@ -115,7 +116,8 @@ export async function applyAddOn(
   const withGatewayApi = addOn.name === 'ingress' && (await canServeGatewayApi(client));
   const isIdle = addOn.name === 'load-balancer' && (await canLoadBalancerBeIdle(client));
   const rendered = renderManifest(addOn, readChosenManifest(addOn, values), { ...values, withGatewayApi, isIdle });
-  const { manifest, messages } = await withoutUnservedMetrics(client, rendered, force);
+  const adaptToCluster = addOn.name === 'ingress' ? keepTrafficPolicy : withoutUnservedMetrics;
+  const { manifest, messages } = await adaptToCluster(client, rendered, force);
   const { objects, ...outcome } = await updateAddOn(client, manifest, { addOn, record, force });
   // Without a record, the next call still recognizes the objects of an earlier version.
   const isUnfinished = outcome.failed && record.applied === undefined;

@@ -16,6 +16,8 @@ export interface LoadBalancerAddOnView {
 type FieldSet = { readonly [key: string]: FieldSet } | undefined;
 
 export const loadBalancerDeployment = { namespace: 'kube-system', name: 'cloud-controller-manager' } as const;
+/** The ConfigMap with the pool of addresses. */
+export const loadBalancerPoolConfig = { namespace: 'kube-system', name: 'load-balancer' } as const;
 
 export function isLoadBalancerDeployment({ metadata }: Deployment): boolean {
   return metadata.namespace === loadBalancerDeployment.namespace && metadata.name === loadBalancerDeployment.name;

@@ -35,6 +35,9 @@ export type JsonPathNode =
 
 export class JsonPathError extends Error {}
 
+/** The text of a filter is read once for each filter around it. */
+const maxFilterDepth = 10;
+
 /**
  * Parses a template of `-o jsonpath`: text with expressions in braces, which are paths, `range PATH`, `end` or quoted
  * text. The syntax is documented on the page "JSONPath Support" of kubernetes.io. Throws JsonPathError.
@@ -90,7 +93,7 @@ function parseAction(action: string): JsonPathNode[] {
       rest = rest.slice(quoted[0].length).trimStart();
       continue;
     }
-    const reader = new PathReader(rest);
+    const reader = new PathReader(rest, 0);
     nodes.push({ kind: 'path', path: reader.read() });
     rest = rest.slice(reader.at).trimStart();
   }
@@ -99,7 +102,12 @@ function parseAction(action: string): JsonPathNode[] {
 
 /** Parses a path without braces, such as `.spec.containers[0].name`. */
 export function parseJsonPath(text: string): JsonPath {
-  const reader = new PathReader(text);
+  return parseNestedPath(text, 0);
+}
+
+/** @param depth the number of filters around the path */
+function parseNestedPath(text: string, depth: number): JsonPath {
+  const reader = new PathReader(text, depth);
   const path = reader.read();
   if (reader.at < text.length)
     throw new JsonPathError(`unrecognized character in action: ${charName(text[reader.at])}`);
@@ -135,10 +143,12 @@ function unquote(quoted: string): string {
 
 class PathReader {
   readonly text: string;
+  readonly #filterDepth: number;
   at = 0;
 
-  constructor(text: string) {
+  constructor(text: string, filterDepth: number) {
     this.text = text;
+    this.#filterDepth = filterDepth;
   }
 
   read(): JsonPath {
@@ -200,7 +210,7 @@ class PathReader {
     const inner = this.text.slice(this.at + 1, end).trim();
     this.at = end + 1;
     const filter = /^\?\s*\(([\s\S]*)\)$/.exec(inner);
-    if (filter) return parseFilter(filter[1] ?? '');
+    if (filter) return parseFilter(filter[1] ?? '', this.#filterDepth + 1);
     const parts = splitOutsideQuotes(inner, ',');
     if (parts.length === 1) return parseSubscript(parts[0] ?? '');
     return { kind: 'union', parts: parts.map(parseSubscript) };
@@ -243,7 +253,8 @@ function parseSubscript(raw: string): JsonPathStep {
   };
 }
 
-function parseFilter(text: string): JsonPathStep {
+function parseFilter(text: string, depth: number): JsonPathStep {
+  if (depth > maxFilterDepth) throw new JsonPathError(`more than ${maxFilterDepth} nested filters`);
   const operators: FilterOperator[] = ['==', '!=', '<=', '>=', '<', '>'];
   let quote = '';
   for (let i = 0; i < text.length; i++) {
@@ -251,26 +262,26 @@ function parseFilter(text: string): JsonPathStep {
     if (c === '\\' && quote) i++;
     else if (quote) quote = c === quote ? '' : quote;
     else if (c === '"' || c === "'") quote = c;
-    else {
+    else if (c === '=' || c === '!' || c === '<' || c === '>') {
       const operator = operators.find((o) => text.startsWith(o, i));
       if (!operator) continue;
       return {
         kind: 'filter',
-        left: parseOperand(text.slice(0, i)),
+        left: parseOperand(text.slice(0, i), depth),
         operator,
-        right: parseOperand(text.slice(i + operator.length)),
+        right: parseOperand(text.slice(i + operator.length), depth),
       };
     }
   }
-  return { kind: 'filter', left: parseOperand(text), operator: 'exists' };
+  return { kind: 'filter', left: parseOperand(text, depth), operator: 'exists' };
 }
 
-function parseOperand(raw: string): FilterOperand {
+function parseOperand(raw: string, depth: number): FilterOperand {
   const text = raw.trim();
   if (/^(["'])[\s\S]*\1$/.test(text)) return { literal: unquote(text) };
-  if (/^[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?$/.test(text)) return { literal: Number(text) };
+  if (/^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?$/.test(text)) return { literal: Number(text) };
   if (text === 'true' || text === 'false') return { literal: text === 'true' };
-  return parseJsonPath(text);
+  return parseNestedPath(text, depth);
 }
 
 function splitOutsideQuotes(text: string, separator: string): string[] {

@@ -13,8 +13,7 @@ const volumeMoves = [
 const overSsh = ['apps/wherry/src/life-cycle/remote-hosts', 'deploy/install.sh', 'scripts/tarball'];
 const upgrade = ['apps/wherry/src/{life-cycle/upgrade,config,daemons}', 'apps/{wherry,kubelet,apiserver}'];
 
-/** The suites of test/hosts. */
-export const hostsSuites: readonly Suite[] = [
+const stories: readonly Suite[] = [
   {
     name: 'join',
     level: 'core',
@@ -36,6 +35,8 @@ export const hostsSuites: readonly Suite[] = [
     covers: ['apps/kubelet/src/network/cni', 'packages/cni'],
     programs: containerd,
     env: { WHERRY_POD_NETWORK: 'none' },
+    // Hosts can also run a clone.
+    isBundled: false,
   },
   {
     name: 'five-hosts',
@@ -138,6 +139,22 @@ export const hostsSuites: readonly Suite[] = [
     files: 'test/hosts/moves/{moves,database}.test.ts',
     covers: volumeMoves,
     programs: ['postgres', 'getfattr:attr'],
+  },
+  {
+    name: 'volume-move-checks',
+    level: 'all',
+    minutes: 4,
+    files: 'test/hosts/moves/preparation.test.ts',
+    covers: volumeMoves,
+    programs: ['getfattr:attr'],
+  },
+  {
+    name: 'volume-move-pairs',
+    level: 'all',
+    minutes: 5,
+    files: 'test/hosts/moves/pairs.test.ts',
+    covers: [...volumeMoves, 'apps/wherry/src/life-cycle/{backups,restore}'],
+    programs: ['getfattr:attr'],
   },
   {
     name: 'volume-move-crashes',
@@ -289,6 +306,9 @@ export const hostsSuites: readonly Suite[] = [
     }),
   ),
 ];
+
+/** The suites of test/hosts. */
+export const hostsSuites: readonly Suite[] = stories.map((suite) => ({ isBundled: true, ...suite }));
 
 /** Chooses the released version with which the suite creates its hosts. */
 function fromRelease(commit: string): Pick<Suite, 'env' | 'programs'> {

@@ -153,6 +153,14 @@ test('the apiserver serves the usage of nodes and pods, whatever other kubelets 
   expect(server.failures.get('failing')?.message).toBe('the kubelet returned status 503: not now');
 });
 
+test('a user with 2,000 groups can read metrics', async () => {
+  const groups = [...Array.from({ length: 2_000 }, (_, index) => `team-${index}`), 'system:masters'];
+  const headers = { 'impersonate-user': 'jane', 'impersonate-group': groups };
+  const { cert, key } = cluster.config;
+  const [code] = await direct(`${base}/nodes`, { port: cluster.server.port, cert, key, headers });
+  expect(code).toBe(200);
+});
+
 test('errors reach the client as upstream words them', async () => {
   await expect(get(`${base}/nodes/none`)).rejects.toMatchObject({ code: 404, message: 'node "none" not found' });
   await expect(get(`${base}/nodes?labelSelector=a%3D%3D%3Db`)).rejects.toMatchObject({ code: 400 });
@@ -180,7 +188,7 @@ test.for(versions)('discovery and OpenAPI of the apiserver include the metrics i
   expect(getCondition(service.status?.conditions, 'Available')?.status).toBe('True');
 });
 
-/** Sends a request to the metrics-server itself. */
+/** Sends a request to the metrics-server itself, unless the options have another port. */
 async function direct(path: string, options: object): Promise<[code: number | undefined, message: string]> {
   const where = { host: '127.0.0.1', port: server.port, path, rejectUnauthorized: false, agent: false };
   const [response] = (await once(request({ ...where, ...options }).end(), 'response')) as [IncomingMessage];

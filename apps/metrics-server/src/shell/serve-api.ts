@@ -39,13 +39,17 @@ interface Response {
 }
 
 const maxConnections = 1_000;
+/** The apiserver sends a header for each group of a user. Node's defaults end at a few hundred groups. */
+const maxHeaderSize = 128 * 1024;
+const maxHeaders = 16_384;
 
 /** Serves metrics.k8s.io, discovery, OpenAPI, health checks and the server's own metrics over HTTPS. */
 export async function serveApi(options: ApiServerOptions): Promise<ApiServer> {
   const { identity, log } = options;
   const tls = { ...identity, ...secureTls };
   // Certificates are checked after the handshake, so that the client receives an error message.
-  const server = createServer({ ...tls, requestCert: true, rejectUnauthorized: false }, (request, response) => {
+  const settings = { ...tls, requestCert: true, rejectUnauthorized: false, maxHeaderSize };
+  const server = createServer(settings, (request, response) => {
     void respond(options, request, response).catch((error: unknown) => {
       log.warn({ err: error, url: request.url }, 'response not sent');
       response.destroy();
@@ -53,6 +57,7 @@ export async function serveApi(options: ApiServerOptions): Promise<ApiServer> {
   });
   server.requestTimeout = 30_000;
   server.keepAliveTimeout = keepAliveMs;
+  server.maxHeadersCount = maxHeaders;
   server.maxConnections = maxConnections;
   await once(server.listen(options.port, options.host), 'listening');
   const close = (): Promise<void> =>

@@ -61,7 +61,7 @@ test('requests share the socket of their connection, and the authority is their 
 
 test('too many headers only reset the stream', async () => {
   const client = connect2(`http://127.0.0.1:${port()}`, { maxSendHeaderBlockLength: 1_000_000 });
-  const headers = Object.fromEntries(Array.from({ length: 4_001 }, (_, n) => [`x${n}`, '']));
+  const headers = { x: Array<string>(16_385).fill('a') };
   await expect(buffer(client.on('error', () => undefined).request(headers))).rejects.toThrow('ENHANCE_YOUR_CALM');
   expect((await start({}, client)).request.method).toBe('GET');
 });

@@ -104,6 +104,8 @@ work=
 # Remove the temporary folder after a failure, and all else if this was the first installation.
 trap 'if [ -n "$work" ]; then rm -rf "$work"; fi; if rmdir "$lib" 2>/dev/null; then remove_selinux_module; fi' EXIT
 mkdir -p "$lib"
+# A power failure leaves the temporary folder behind. A newer one may belong to an installation that still runs.
+find "$lib" -maxdepth 1 -name '.new.*' -cmin +60 -exec rm -rf {} +
 # The temporary folder is on the same file system as the target, so that it can be moved in one step.
 work=$(mktemp -d "$lib/.new.XXXXXX")
 if [ -n "$tarball" ]; then
@@ -164,6 +166,7 @@ link() {
 mkdir -p "$prefix/bin"
 link "$name" "$lib/current"
 link ../lib/wherry/current/bin/wherry "$prefix/bin/wherry"
+sync "$lib" "$prefix/bin"
 # Keep the previous version for a downgrade, and all versions that daemons use.
 running=
 for old in "$lib"/*/; do
@@ -173,7 +176,10 @@ for old in "$lib"/*/; do
     # After an interrupted upgrade, daemons run several versions. The newest one counts.
     is_newer "$running" "${old##*/}" || running=${old##*/}
   elif [ "$old" != "$lib/$before" ]; then
-    rm -rf "$old"
+    # A version that is only partly removed must not keep its name, because an installation would use it again.
+    work=$(mktemp -d "$lib/.new.XXXXXX")
+    mv "$old" "$work"
+    rm -rf "$work"
   fi
 done
 

@@ -53,6 +53,19 @@ const stories: readonly Suite[] = [
     covers: ['deploy/{systemd,addons}', 'packages/client/src/kubeconfig', 'apps/wherry/src/{daemons,add-ons}'],
   },
   {
+    name: 'page-cache',
+    level: 'all',
+    minutes: 15,
+    files: 'test/hosts/{page-cache/*,moves/page-cache}.test.ts',
+    covers: [
+      '{apps,packages}/**/*{atomic-write,flush,damaged-image,image-damage}*',
+      'deploy/install.sh',
+      'apps/wherry/src/{life-cycle,runtimes,add-ons/images}',
+      ...volumeMoves,
+    ],
+    programs: ['mkfs.ext4:e2fsprogs', 'python3', 'getfattr:attr', ...containerd],
+  },
+  {
     name: 'life-cycle',
     level: 'all',
     minutes: 8,

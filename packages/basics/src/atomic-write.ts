@@ -1,7 +1,7 @@
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { closeSync, fchmodSync, fchownSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { open, rename, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { open, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 
 export interface AtomicWriteOptions {
   /** The permissions, whatever the umask is. By default only the owner can read the file. */
@@ -65,6 +65,12 @@ export function writeFileAtomicallySync(
   flushFolderSync(dirname(path));
 }
 
+/** Removes a file if it exists. It does not return after a power cut. The folder must exist. */
+export function removeFileDurablySync(path: string): void {
+  rmSync(path, { force: true });
+  flushFolderSync(dirname(path));
+}
+
 /** Writes the names in a folder to the disk, so that a rename survives a power cut. Windows has no such call. */
 export async function flushFolder(path: string): Promise<void> {
   if (process.platform === 'win32') return;
@@ -88,7 +94,23 @@ export function flushFolderSync(path: string): void {
 
 /** Returns a name beside `path` that nobody can guess, so that no other user can create the file or a link first. */
 export function temporaryPath(path: string): string {
-  return join(dirname(path), `.${randomBytes(8).toString('hex')}.tmp`);
+  return join(dirname(path), `${temporaryPrefix(path)}${randomBytes(5).toString('hex')}.tmp`);
+}
+
+/** Removes the temporary files that interrupted writes of `path` have left. A write that still runs then fails. */
+export async function removeTemporaryFiles(path: string): Promise<void> {
+  const folder = dirname(path);
+  try {
+    for (const name of (await readdir(folder)).filter(isTemporaryName))
+      if (name.startsWith(temporaryPrefix(path))) await rm(join(folder, name), { force: true });
+  } catch (error) {
+    // In a folder such as /tmp, a file can belong to another user.
+    if (!['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  }
+}
+
+function temporaryPrefix(path: string): string {
+  return `.${createHash('sha256').update(basename(path)).digest('hex').slice(0, 6)}`;
 }
 
 /** Whether a file has a name from `temporaryPath`. A crash can leave such a file behind. */

@@ -1,5 +1,6 @@
 export { GrpcError } from '@wherry/grpc';
 export * from './connect.ts';
+export * from './image-damage.ts';
 export * from './images.ts';
 export * from './load-images.ts';
 export * from './messages/configs.ts';

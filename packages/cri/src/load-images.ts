@@ -58,6 +58,11 @@ export async function loadImages(cri: Cri, archive: Readable, signal?: AbortSign
   return [...ids];
 }
 
+/** Returns the flags with which ctr sees the images and containers of CRI. */
+export function ctrFlags(endpoint: string): string[] {
+  return [`--address=${endpoint.replace(/^unix:\/\//, '')}`, '-n', 'k8s.io'];
+}
+
 /** podman puts `localhost/` before a short name. */
 async function renameInPodman(id: string, name: string): Promise<void> {
   await runProgram('podman', ['tag', '--', id, qualifiedName(name), `localhost/${name}`]);
@@ -75,7 +80,7 @@ async function loadCommand({ endpoint, runtime }: Cri): Promise<[string, ...stri
   });
   // The runtime unpacks an image at its first use, with the snapshotter that it is configured with.
   const flags = ['--no-unpack', ...(help.includes('--local') ? ['--local'] : [])];
-  return ['ctr', `--address=${endpoint.replace(/^unix:\/\//, '')}`, '-n', 'k8s.io', 'images', 'import', ...flags, '-'];
+  return ['ctr', ...ctrFlags(endpoint), 'images', 'import', ...flags, '-'];
 }
 
 /** Returns a stream that passes an archive on, and adds the entries of its manifest.json to a list. */

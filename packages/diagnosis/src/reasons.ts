@@ -33,6 +33,7 @@ type OwnReason =
   | 'InvalidImageName'
   | 'ImageNotFound'
   | 'ImageNotOnNode'
+  | 'ImageDamaged'
   | 'RegistryLogin'
   | 'RegistryUnreachable'
   | 'ImagePull'

@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, readdirSync, rmSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomicallySync } from '@wherry/basics';
+import { removeFileDurablySync, writeFileAtomicallySync } from '@wherry/basics';
 
 /*
  * An empty data directory may be the mount point of a missing disk. So the command that creates a member puts a
@@ -16,7 +16,7 @@ export function allowFirstStart(dataDirectory: string, clusterState?: 'existing'
 }
 
 export function endFirstStart(dataDirectory: string): void {
-  rmSync(join(dataDirectory, firstStartFile), { force: true });
+  removeFileDurablySync(join(dataDirectory, firstStartFile));
 }
 
 /** Whether a directory contains a store, or a part of one. Other files, such as lost+found, do not count. */

@@ -64,10 +64,15 @@ export class Hosts implements AsyncDisposable {
 
 /** Starts hosts on a network of their own. If that fails, the sandbox removes what is left. */
 export async function startHosts(count: number, options?: HostsOptions): Promise<Hosts> {
+  const hosts = reserveHosts(count, options);
+  await hosts.start();
+  return hosts;
+}
+
+/** Returns hosts that are not started yet. */
+export function reserveHosts(count: number, options?: HostsOptions): Hosts {
   let run = sharedRun + 1;
   while (existsSync(`${folderPrefix}${run}`)) run++;
   mkdirSync(`${folderPrefix}${run}`);
-  const hosts = new Hosts(run, count, options);
-  await hosts.start();
-  return hosts;
+  return new Hosts(run, count, options);
 }

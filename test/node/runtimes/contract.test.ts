@@ -53,7 +53,7 @@ describe.each(runtimeNames)('%s', (name) => {
     };
     const log = createLogger('test', { v: 0, file: join(dir, 'log') });
     return name === 'docker'
-      ? openDocker(options, stop.signal)
+      ? openDocker({ ...options, log }, stop.signal)
       : openCri({ ...options, podLogsDir: join(dir, 'pods'), log }, stop.signal);
   }
 

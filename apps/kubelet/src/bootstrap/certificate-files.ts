@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir, readFile, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { flushFolder } from '@wherry/basics';
 import { ignoreMissing } from '../files.ts';
 import { checkValidAt, isValidAt, parseCertificate, type CertificateWithKey } from './certificate-with-key.ts';
 
@@ -71,6 +72,7 @@ export class CertificateFiles {
     await rm(link, { force: true });
     await symlink(file, link);
     await rename(link, this.path);
+    await flushFolder(this.#dir);
   }
 
   async #newestFirst(): Promise<string[]> {

@@ -15,6 +15,8 @@ export interface ImageService {
   list(options?: { readonly all: boolean }): Promise<Image[]>;
   /** Returns undefined if the node does not have the image. */
   status(name: string): Promise<ImageStatus | undefined>;
+  /** Whether files of an image have lost their content. It is false for an image that cannot be checked. */
+  isDamaged(name: string): Promise<boolean>;
   /** Pulls an image. Fails if the pull makes no progress for five minutes. */
   pull(name: string, login: RegistryLogin | undefined): Promise<void>;
   /** Throws unless the registry accepts the login for an image. A pull by digest may not contact the registry. */

@@ -1,10 +1,14 @@
+import { randomBytes } from 'node:crypto';
 import { createTar } from './tar.ts';
 
-/** Creates the only layer of the default image for sandboxes. It has the program /pause. */
+/**
+ * Creates the only layer of the default image for sandboxes. It has the program /pause. Random bytes after the program
+ * make each layer unique, because a runtime would use a damaged layer with the same digest again.
+ */
 export async function createPauseLayer(): Promise<Buffer> {
   const { arch } = process;
   if (arch !== 'x64' && arch !== 'arm64') throw new Error(`no pause program for the architecture ${arch}`);
-  return createTar('pause', 0o755, createPauseProgram(arch));
+  return createTar('pause', 0o755, Buffer.concat([createPauseProgram(arch), randomBytes(16)]));
 }
 
 /**

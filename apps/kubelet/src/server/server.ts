@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { ContainerStatus, Pod } from '@wherry/api';
+import { flushImageStore } from '@wherry/basics/image-damage';
 import { keepAliveMs, secureTls, type HealthResponse } from '@wherry/daemon';
 import { remoteCommandProtocols } from '@wherry/streaming';
 import { listNodeImages } from '../images/node-images.ts';
@@ -174,6 +175,7 @@ export class KubeletServer {
       const loaded = serveSession(session, async () => {
         if (session.stdin === undefined) throw new Error('the image archive is missing');
         await parts.imageService.load(session.stdin, session.disconnected);
+        await flushImageStore(parts.runtime.info.imageFsPath);
         manager.retryImages();
       });
       loaded.catch(onError);

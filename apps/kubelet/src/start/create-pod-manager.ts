@@ -4,6 +4,7 @@ import { systemClock, type EventRecorder, type Informer, type RestClient } from 
 import { recordContainerEvent } from '../events.ts';
 import { PulledImages } from '../garbage-collection/pulled-images.ts';
 import { openCredentialProviders } from '../images/credential-provider.ts';
+import { DamagedImages } from '../images/damaged-images.ts';
 import { ImageManager } from '../images/image-manager.ts';
 import { NodejsMounts } from '../images/nodejs-mounts.ts';
 import { PullRecords } from '../images/pull-records.ts';
@@ -88,6 +89,7 @@ export async function createPodManager(
     containerCache,
     cgroups: await openCgroupTree({ flags: options, log }, local, recorder, () => manager.activePods),
     images,
+    damagedImages: new DamagedImages(imageService),
     credentialProviders: await openCredentialProviders(options),
     nodejsMounts: options.mountNodejs ? new NodejsMounts(options.rootDir) : undefined,
     maxRestartDelayMs: options.maxContainerRestartPeriod,

@@ -69,7 +69,7 @@ async function waitForRuntime(context: KubeletContext, options: RuntimeOptions):
 async function openRuntime({ flags, log, signal }: KubeletContext, options: RuntimeOptions): Promise<OpenRuntime> {
   if ((await findRuntimeProtocol(options.endpoint)) === 'docker') {
     const { openDocker } = await import('../runtime/docker/docker-runtime.ts');
-    return openDocker(options, signal);
+    return openDocker({ ...options, log }, signal);
   }
   const { openCri } = await import('../runtime/cri/open-cri.ts');
   return openCri({ ...options, podLogsDir: resolve(flags.podLogsDir), log }, signal);

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, open, stat, chmod, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { type Volume, volumeAnnotations, localPath } from '@wherry/api';
+import { flushFolder } from '@wherry/basics';
 import { ignoreMissing } from '../files.ts';
 import { applySizeLimit } from './disk/size-limit.ts';
 import { VolumeError } from './disk/volume-error.ts';
@@ -72,6 +73,8 @@ async function createSharedDirectory(path: string): Promise<void> {
   await mkdir(temporary, { recursive: true });
   await chmod(temporary, 0o777);
   await rename(temporary, path);
+  // The volume counts as used from now on, so a directory that a power cut takes would not be created again.
+  await flushFolder(dirname(path));
 }
 
 type Found = Awaited<ReturnType<typeof stat>> | undefined;

@@ -2,6 +2,7 @@ import type { Node, Service } from '@wherry/api';
 import type { EventRecorder, RestClient } from '@wherry/client';
 import type { CgroupTree } from '../cgroups/cgroup-tree.ts';
 import type { CredentialProvider } from '../images/credential-provider.ts';
+import type { DamagedImages } from '../images/damaged-images.ts';
 import type { ImageManager } from '../images/image-manager.ts';
 import type { NodejsMounts } from '../images/nodejs-mounts.ts';
 import type { Logger } from '../logger.ts';
@@ -26,6 +27,7 @@ export interface KubeletComponents extends StatsSources {
   readonly cgroups: CgroupTree;
   readonly imageService: ImageService;
   readonly images: ImageManager;
+  readonly damagedImages: DamagedImages;
   readonly credentialProviders: readonly CredentialProvider[];
   readonly nodejsMounts: NodejsMounts | undefined;
   readonly maxRestartDelayMs: number;

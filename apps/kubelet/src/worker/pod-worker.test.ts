@@ -39,6 +39,7 @@ function createWorker() {
       refresh: idle,
     },
     images: { findLocally: async () => ({ outcome: 'present', id: 'web' }), userOf: () => '' },
+    damagedImages: { findContainers: async () => [] },
     objects: { fetch: () => ({ configMap }), watch: idle, unwatch: idle },
     tokens: { fetch: idle, forget: idle },
     claims: { fetch: idle, forget: idle },

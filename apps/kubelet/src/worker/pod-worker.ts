@@ -1,5 +1,6 @@
 import { deepEqual } from '@wherry/apimachinery';
 import type { Pod, PodStatus } from '@wherry/api';
+import { withImageDamage } from '../images/damaged-images.ts';
 import { withReportedResources, findPendingAllocation } from '../pod/state/allocation.ts';
 import { nodeShutdownReasons } from '../pod/state/pod-history.ts';
 import {
@@ -52,6 +53,7 @@ export class PodWorker extends WorkerCore implements PodHandle {
   #volumesStale = true;
   #isWaiting = false;
   #reported: PodStatus | undefined;
+  #containersWithDamagedImage: readonly string[] = [];
   /** Reason for the next sync, for the metrics. */
   #operation: PodOperation = 'create';
   /**
@@ -155,7 +157,8 @@ export class PodWorker extends WorkerCore implements PodHandle {
     const pod = { ...this.granted, status: this.#knownStatus() };
     const { recursiveReadOnly } = parts.runtime.info;
     const input = { pod, observed, history: this.history, nowMs: parts.now(), recursiveReadOnly };
-    return parts.devices.withHealth(pod, computePodStatus(input, { hostIPs: parts.hostIPs }));
+    const status = parts.devices.withHealth(pod, computePodStatus(input, { hostIPs: parts.hostIPs }));
+    return withImageDamage(status, this.#containersWithDamagedImage);
   }
 
   report(): void {
@@ -167,10 +170,23 @@ export class PodWorker extends WorkerCore implements PodHandle {
       this.#reported = status;
       this.#onChange();
       this.#measureStart(status);
+      void this.#checkImages(status);
       if (isStaticPod(this.pod)) this.parts.staticPodChanged();
     }
     // The status of a static pod is written to its mirror pod.
     if (!isStaticPod(this.pod)) this.parts.statuses.set(this.pod, status);
+  }
+
+  async #checkImages(status: PodStatus): Promise<void> {
+    try {
+      const found = await this.parts.damagedImages.findContainers(this.pod, status);
+      if (status !== this.#reported || deepEqual(found, this.#containersWithDamagedImage)) return;
+      this.#containersWithDamagedImage = found;
+      this.wake();
+    } catch (error) {
+      const { name, namespace } = this.pod.metadata;
+      this.parts.log.debug({ pod: name, namespace, err: error }, 'images not checked for damage');
+    }
   }
 
   #measureStart({ phase }: PodStatus): void {

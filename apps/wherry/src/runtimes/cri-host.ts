@@ -1,11 +1,13 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { flushImageStore } from '@wherry/basics/image-damage';
 import { builtInConfigurationFile, usualConfigurationFolder } from '@wherry/cni';
 import {
   connectCri,
   type Cri,
   ignoreNotFound,
   inspectImage,
+  isCriImageDamaged,
   loadImages,
   qualifiedName,
   readCriProperties,
@@ -18,8 +20,9 @@ import {
   contentLabel,
   type HostRuntime,
   imagesKept,
-  wherryLabel,
   removePodLogs,
+  requireOwnContainers,
+  wherryLabel,
 } from './host-runtime.ts';
 
 const timeoutMs = 120_000;
@@ -29,9 +32,16 @@ export function criHost(endpoint: string): HostRuntime {
   const cri = connectCri(endpoint, timeoutMs);
   return {
     contentOf: async (image) => (await inspectImage(cri, image))?.configuration.Labels?.[contentLabel],
+    isDamaged: (image) => isCriImageDamaged(cri, image),
+    async listImages() {
+      const { images } = await cri.images.call('ListImages', {});
+      return images.map(({ id, repoTags, repoDigests }) => ({ id, names: [...repoTags, ...repoDigests] }));
+    },
+    removeImage: (id, paths) => removeImage(cri, id, paths),
     async loadImages(images) {
       const qualified = images.map((image) => ({ ...image, names: image.names.map(qualifiedName) }));
       await loadImages(cri, writeImageArchive(qualified));
+      await flushImageStore((await readCriProperties(cri)).imageFsPath);
     },
     removeContainers: (paths) => removeContainers(cri, paths),
     removeImages: () => removeImages(cri),
@@ -59,6 +69,20 @@ export async function removeContainers(cri: Cri, paths: ClusterPaths): Promise<n
   // The file names the folder of the kubelet that has written it.
   if (readFileIfExists(file)?.includes(join(paths.state, 'kubelet', 'network'))) rmSync(file);
   return containers.length + sandboxes.length;
+}
+
+async function removeImage(cri: Cri, id: string, paths: ClusterPaths): Promise<void> {
+  const names = [id, ...((await inspectImage(cri, id))?.repoDigests ?? [])];
+  const removeUsers = async (): Promise<void> => {
+    const { containers } = await cri.runtime.call('ListContainers', {});
+    const users = containers.filter(({ imageRef }) => names.includes(imageRef));
+    requireOwnContainers(paths, users);
+    for (const user of users) await cri.runtime.call('RemoveContainer', { containerId: user.id }).catch(ignoreNotFound);
+  };
+  await removeUsers();
+  await cri.images.call('RemoveImage', { image: { image: id } }).catch(ignoreNotFound);
+  // The runtime may have finished a request of the stopped kubelet in the meantime.
+  await removeUsers();
 }
 
 async function removeImages(cri: Cri): Promise<string> {

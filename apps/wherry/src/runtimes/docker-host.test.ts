@@ -128,3 +128,8 @@ test('reads the content of an image from its label, if it was built here and exi
   expect(await dockerHost(engineWithImage('a:1', null)).contentOf('a:1')).toBeUndefined();
   expect(await dockerHost(engineWithImage('a:1', null)).contentOf('a:2')).toBeUndefined();
 });
+
+test('an image is not removed while a container of another program uses it', async () => {
+  const engine = { listContainers: async () => [{ Id: 'c1', ImageID: 'a', Labels: {} }] } as unknown as Docker;
+  await expect(dockerHost(engine).removeImage('a', clusterPaths())).rejects.toThrow('the container c1 uses it');
+});

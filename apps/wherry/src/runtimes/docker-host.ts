@@ -1,4 +1,5 @@
-import { retry } from '@wherry/basics';
+import { findImageStore, type ImageStoreInfo, retry } from '@wherry/basics';
+import { flushImageStore, isDockerImageDamaged, isLayerError } from '@wherry/basics/image-damage';
 import { type NewImage, writeImageArchive } from '@wherry/cri/write-archive';
 import type Docker from 'dockerode';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -8,8 +9,9 @@ import {
   contentLabel,
   type HostRuntime,
   imagesKept,
-  wherryLabel,
   removePodLogs,
+  requireOwnContainers,
+  wherryLabel,
 } from './host-runtime.ts';
 
 const removalTimeoutMs = 30_000;
@@ -20,6 +22,9 @@ const buildContainer = 'wherry-build-';
 export function dockerHost(docker: Docker): HostRuntime {
   return {
     contentOf: (image) => contentOf(docker, image),
+    isDamaged: (image) => isDockerImageDamaged(docker.getImage(image)),
+    listImages: () => listImages(docker),
+    removeImage: (id, paths) => removeImage(docker, id, paths),
     loadImages: (images) => loadImages(docker, images),
     removeContainers: (paths) => removeContainers(docker, paths),
     removeImages: () => removeImages(docker),
@@ -39,7 +44,7 @@ async function contentOf(docker: Docker, image: string): Promise<string | undefi
     const { Config } = await docker.getImage(image).inspect();
     return Config.Labels?.[contentLabel];
   } catch (error) {
-    if ((error as { statusCode?: number }).statusCode === 404) return undefined;
+    if ((error as { statusCode?: number }).statusCode === 404 || isLayerError(error)) return undefined;
     throw error;
   }
 }
@@ -54,6 +59,29 @@ async function loadImages(docker: Docker, images: readonly NewImage[]): Promise<
   // Docker reports most failures, such as a full disk, after the status 200.
   const failure = messages.find(({ error }) => error !== undefined);
   if (failure !== undefined) throw new Error(`the images were not loaded: ${failure.error}`);
+  await flushImageStore(findImageStore((await docker.info()) as ImageStoreInfo));
+}
+
+async function listImages(docker: Docker): Promise<{ id: string; names: string[] }[]> {
+  return childrenFirst(await docker.listImages()).map(({ Id, RepoTags, RepoDigests }) => ({
+    id: Id,
+    names: [...(RepoTags ?? []), ...(RepoDigests ?? [])].filter((name) => !name.includes('<none>')),
+  }));
+}
+
+async function removeImage(docker: Docker, id: string, paths: ClusterPaths): Promise<void> {
+  const removeUsers = async (): Promise<void> => {
+    const users = (await docker.listContainers({ all: true })).filter(({ ImageID }) => ImageID === id);
+    requireOwnContainers(
+      paths,
+      users.map(({ Id, Labels }) => ({ id: Id, labels: Labels })),
+    );
+    for (const { Id } of users) await removeContainer(docker.getContainer(Id));
+  };
+  await removeUsers();
+  await docker.getImage(id).remove({ force: true });
+  // The runtime may have finished a request of the stopped kubelet in the meantime.
+  await removeUsers();
 }
 
 async function removeContainers(engine: Docker, paths: ClusterPaths): Promise<number> {

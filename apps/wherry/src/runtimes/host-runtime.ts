@@ -16,7 +16,13 @@ export const contentLabel = 'io.wherry.content';
 export interface HostRuntime {
   /** Returns the hash of the content of an image, by its name or ID, or undefined if Wherry has not built it. */
   contentOf(image: string): Promise<string | undefined>;
-  /** Adds images, which take their names from any earlier images. */
+  /** Whether files of an image have lost their content. It is false for an image that is missing or cannot be checked. */
+  isDamaged(image: string): Promise<boolean>;
+  /** Returns all images, each before its base image. */
+  listImages(): Promise<{ id: string; names: string[] }[]>;
+  /** Removes an image, and the containers of this cluster that use it. @throws {Error} if another container uses it */
+  removeImage(id: string, paths: ClusterPaths): Promise<void>;
+  /** Adds images, which take their names from any earlier images. They survive a power cut. */
   loadImages(images: readonly NewImage[]): Promise<void>;
   /** Removes the containers of this cluster's kubelet, and returns their number. Those of other clusters are kept. */
   removeContainers(paths: ClusterPaths): Promise<number>;
@@ -27,6 +33,17 @@ export interface HostRuntime {
 /** Returns the labels of the containers of this cluster's kubelet. */
 export function clusterLabels(paths: ClusterPaths): Record<string, string> {
   return { [wherryLabel]: 'true', 'io.wherry.home': join(paths.state, 'kubelet') };
+}
+
+/** @throws {Error} if one of the containers does not belong to this cluster */
+export function requireOwnContainers(
+  paths: ClusterPaths,
+  containers: readonly { id: string; labels: Readonly<Record<string, string>> }[],
+): void {
+  const own = Object.entries(clusterLabels(paths));
+  const other = containers.find(({ labels }) => own.some(([name, value]) => labels[name] !== value));
+  if (other !== undefined)
+    throw new Error(`the container ${other.id.slice(0, 12)} uses it, and is not of this cluster; remove it first`);
 }
 
 export function imagesKept(containers: number): string {

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import type { ClientRequest, IncomingMessage } from 'node:http';
+import { isLayerError } from '@wherry/basics/image-damage';
 import { protocolAt } from '../host/choose-runtime.ts';
 
 // An import would also load Node's WebSocket client, which needs 4 MiB.
@@ -32,7 +33,8 @@ async function askCri(endpoint: string, names: readonly string[]): Promise<boole
 async function askDocker(endpoint: string, name: string): Promise<boolean> {
   const request = requestDocker(endpoint, `/images/${name}/json`, AbortSignal.timeout(timeoutMs));
   const [response] = (await once(request, 'response')) as [IncomingMessage];
-  await Promise.all([once(request, 'close'), response.toArray()]);
+  const [chunks] = await Promise.all([response.toArray(), once(request, 'close')]);
+  if (isLayerError({ statusCode: response.statusCode, message: chunks.join('') })) return false;
   if (response.statusCode === 200 || response.statusCode === 404) return response.statusCode === 200;
   throw new Error(`Docker answered the request for the image ${name} with the status ${response.statusCode}`);
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { stat } from 'node:fs/promises';
-import { writeFileAtomically, retry } from '@wherry/basics';
+import { removeTemporaryFiles, retry, writeFileAtomically } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { readStoredMembers } from '@wherry/store/backup';
 import { maintenanceService, clusterService } from '@wherry/store/etcd-proto';
@@ -63,6 +63,8 @@ export async function* verifiedSnapshot(chunks: AsyncIterable<Uint8Array>): Asyn
  * file stays.
  */
 export async function writePrivateFile(path: string, chunks: AsyncIterable<Uint8Array>): Promise<number> {
+  // An interrupted backup is large, and contains secrets.
+  await removeTemporaryFiles(path);
   await writeFileAtomically(path, chunks);
   return (await stat(path)).size;
 }

@@ -18,3 +18,6 @@ export function imageBuildCommand(image: string): string | undefined {
   if (name === 'wherry/demo:1') return 'wherry maintain --demo-image';
   return addOnImage.test(name) ? 'wherry maintain' : undefined;
 }
+
+/** The kubelet begins the message of a failing container with this text, if files of its image have lost their content. */
+export const damagedImageMessage = 'the image is damaged on this node';

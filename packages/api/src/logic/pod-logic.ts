@@ -10,7 +10,7 @@ export {
 } from './conditions.ts';
 export { isTimeZone, nextCronTime, parseCronSchedule } from './cron.ts';
 export { localPath } from './local-path.ts';
-export { imageBuildCommand, ownImageName } from './own-images.ts';
+export { damagedImageMessage, imageBuildCommand, ownImageName } from './own-images.ts';
 export { podLimits, podRequests } from './pod-requests.ts';
 export { findUntoleratedTaint, matchesNodeAffinity, toleratesTaint } from './scheduling.ts';
 export { nfsFailureOf, sharedVolumes } from './shared-volumes.ts';

@@ -1,5 +1,5 @@
 import type { Pod } from '@wherry/api';
-import { imageBuildCommand, ownImageName } from '@wherry/api/pod-logic';
+import { damagedImageMessage, imageBuildCommand, ownImageName } from '@wherry/api/pod-logic';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
@@ -82,6 +82,25 @@ export function* checkImages(view: ClusterView, pod: Pod): Iterable<Fault> {
       repair: isLost ? restore : change,
     });
   }
+}
+
+/** A damaged image explains all other faults of its pod. */
+export function findDamagedImage(view: ClusterView, pod: Pod): Fault | undefined {
+  for (const { container, status } of containersOf(pod)) {
+    const { name, image = '' } = container;
+    const { reason, message } = status.state?.waiting ?? status.state?.terminated ?? {};
+    if (!message?.startsWith(damagedImageMessage)) continue;
+    const node = pod.spec.nodeName;
+    const advice = `As root on the node ${node}, remove the image. If no registry has it, load it again afterwards:`;
+    return faultOf(pod, {
+      reason: 'ImageDamaged',
+      part: `${name} ${node}`,
+      cause: `Container ${name} of ${titleOf(view.topOf(pod))} cannot run: the image ${image} is damaged on the node ${node}, for example by a power cut.`,
+      evidence: [`${reason}: ${message}`],
+      repair: `${note(advice)}\nwherry maintain --remove-damaged-images`,
+    });
+  }
+  return undefined;
 }
 
 function imageCommands(view: ClusterView, pod: Pod, container: string): string {

@@ -12,7 +12,7 @@ import { listNames, namesOf, sentence, titleOf } from '../wording.ts';
 import { checkConfiguration } from './configuration.ts';
 import { checkCrashes } from './crashes.ts';
 import { checkHangingHooks } from './hooks.ts';
-import { checkImages } from './images.ts';
+import { checkImages, findDamagedImage } from './images.ts';
 import { isNodeLost } from './nodes.ts';
 import { checkPodCertificates } from './pod-certificates.ts';
 import { blocksItsReplacement, containersOf, isFailureCurrent } from './pod-state.ts';
@@ -63,6 +63,8 @@ function* checkFailedPod(view: ClusterView, pod: Pod): Iterable<Fault> {
     const text = `has failed, and will not run again${reason ? ` (${reason}): ${message}` : ''}`;
     return yield { ...noteOn(pod, 'EarlierFailure', text, ''), part: reason };
   }
+  const damaged = findDamagedImage(view, pod);
+  if (damaged !== undefined) return yield damaged;
   if (reason === undefined) return yield* checkCrashes(view, pod);
   const top = view.topOf(pod);
   yield faultOf(pod, {
@@ -74,6 +76,8 @@ function* checkFailedPod(view: ClusterView, pod: Pod): Iterable<Fault> {
 }
 
 function* checkBoundPod(view: ClusterView, pod: Pod): Iterable<Observation> {
+  const damaged = findDamagedImage(view, pod);
+  if (damaged !== undefined) return yield damaged;
   yield* checkCrashes(view, pod);
   yield* checkRunningContainers(view, pod);
   yield* checkImpossibleProbes(view, pod);

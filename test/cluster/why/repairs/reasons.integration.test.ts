@@ -17,6 +17,7 @@ const repairTests: Record<Reason, string> = {
   HttpsNotSetUp: '../ingresses.integration.test.ts',
   HostNotResolved: '../ingresses.integration.test.ts',
   HostResolvesElsewhere: '../ingresses.integration.test.ts',
+  ImageDamaged: '../../../hosts/page-cache/images.test.ts',
   NoMetricsServer: '../real/add-ons.test.ts',
   VolumeOverRequest: '../real/volume-usage.test.ts',
   VolumeAlmostFull: '../real/volume-usage.test.ts',

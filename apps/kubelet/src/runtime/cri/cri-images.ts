@@ -1,6 +1,14 @@
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
-import { type Cri, type CriImage, ignoreNotFound, inspectImage, loadImages, qualifiedName } from '@wherry/cri';
+import {
+  type Cri,
+  type CriImage,
+  ignoreNotFound,
+  inspectImage,
+  isCriImageDamaged,
+  loadImages,
+  qualifiedName,
+} from '@wherry/cri';
 import { withDefaultTag } from '../image-name.ts';
 import type { Image, ImageEventHandler, ImageService, ImageStatus, RegistryLogin } from '../image-service.ts';
 import { containerLabels } from '../labels.ts';
@@ -30,6 +38,10 @@ export class CriImages implements ImageService {
     if (found === undefined) return undefined;
     const user = found.configuration.User ?? (found.username || (found.uid?.value.toString() ?? ''));
     return { ...imageOf(found), user, labels: found.configuration.Labels, layers: found.layers };
+  }
+
+  isDamaged(name: string): Promise<boolean> {
+    return converted(isCriImageDamaged(this.#cri, name));
   }
 
   async pull(name: string, login: RegistryLogin | undefined): Promise<void> {

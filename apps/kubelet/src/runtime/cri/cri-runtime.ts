@@ -2,6 +2,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { ownImageName } from '@wherry/api/pod-logic';
+import { flushImageStore } from '@wherry/basics/image-damage';
 import { type Cri, GrpcError, ignoreNotFound } from '@wherry/cri';
 import { isProcessGone } from '../../cgroups/cgroup-usage.ts';
 import type { Logger } from '../../logger.ts';
@@ -28,6 +29,7 @@ import { CriSandboxes } from './cri-sandboxes.ts';
 import { readContainerStatus } from './cri-status.ts';
 import { logBytes, removeLogFiles, rotateLog } from './logs/log-files.ts';
 import { readLog } from './logs/read-log.ts';
+import { repairPauseImages } from './pause-image.ts';
 import { createContainerConfig, type ImageVolumeSupport, resourceConfig } from './settings/container-config.ts';
 import { stopContainer } from './stop-container.ts';
 import { forwardPort, runSession } from './streaming.ts';
@@ -50,6 +52,7 @@ const rotationPeriodMs = 10_000;
 const statusTimeoutMs = 10_000;
 /** The runtime begins to count a timeout only when the command has started. */
 const execStartMs = 5_000;
+const maxKnownImages = 1_000;
 const maxOutputBytes = 10 * 1024;
 const listedStates = {
   CONTAINER_CREATED: 'created',
@@ -62,6 +65,7 @@ const listedStates = {
 export class CriRuntime implements ContainerRuntime {
   readonly #cri: Cri;
   readonly #options: CriOptions;
+  readonly #flushedImages = new Set<string>();
   readonly #sandboxes: CriSandboxes;
   #features: CriFeatures;
   /** The log files of running containers, by container id. The kubelet rotates them, as in upstream. */
@@ -98,7 +102,9 @@ export class CriRuntime implements ContainerRuntime {
 
   /** The runtime has its own setting for the image, and pulls it with the first sandbox. */
   prepareSandboxImage(): Promise<void> {
-    return Promise.resolve();
+    return repairPauseImages(this.#cri).catch((error: unknown) => {
+      this.#options.log.warn({ err: error }, 'sandbox image not checked for damage');
+    });
   }
 
   async createSandbox(config: SandboxConfig): Promise<string> {
@@ -122,8 +128,10 @@ export class CriRuntime implements ContainerRuntime {
     return converted(this.#sandboxes.remove(id));
   }
 
-  createContainer(config: ContainerConfig): Promise<string> {
-    return converted(this.#createContainer(config));
+  async createContainer(config: ContainerConfig): Promise<string> {
+    const id = await converted(this.#createContainer(config));
+    this.#flushOnce(config.imageId);
+    return id;
   }
 
   async startContainer(containerId: string): Promise<void> {
@@ -250,6 +258,16 @@ export class CriRuntime implements ContainerRuntime {
       await this.#removeContainer(leftover.id);
       return create();
     }
+  }
+
+  /** containerd unpacks an image for its first container at the latest, and flushes nothing. The pod does not wait. */
+  #flushOnce(imageId: string): void {
+    if (this.#flushedImages.has(imageId)) return;
+    if (this.#flushedImages.size >= maxKnownImages) this.#flushedImages.clear();
+    this.#flushedImages.add(imageId);
+    flushImageStore(this.info.imageFsPath).catch((error: unknown) => {
+      this.#options.log.warn({ image: imageId, err: error }, 'image not flushed');
+    });
   }
 
   async #removeContainer(containerId: string): Promise<void> {

@@ -1,21 +1,12 @@
 import { mkdir } from 'node:fs/promises';
-import {
-  type Cri,
-  type CriListedSandbox,
-  type CriSandboxConfig,
-  ignoreNotFound,
-  inspectImage,
-  loadImages,
-  toLayer,
-  writeImageArchive,
-} from '@wherry/cri';
+import { type Cri, type CriListedSandbox, type CriSandboxConfig, ignoreNotFound, inspectImage } from '@wherry/cri';
 import type { Logger } from '../../logger.ts';
 import type { ContainerConfig, ContainerOwner, SandboxConfig } from '../container-config.ts';
 import type { ListedContainer, RuntimeStatus } from '../container-runtime.ts';
 import { containerLabels, ownerLabels, podIdentityOf } from '../labels.ts';
-import { createPauseLayer } from '../pause-elf.ts';
 import { podLogFolder, removeIfEmpty } from '../pod-logs.ts';
 import { readSandboxStatus } from './cri-status.ts';
+import { buildPauseImage } from './pause-image.ts';
 import { createSandboxConfig } from './settings/sandbox-config.ts';
 import { UserRanges } from './user-ranges.ts';
 
@@ -86,10 +77,7 @@ export class CriSandboxes {
   /** Loads the kubelet's own image for sandboxes under a name, unless the runtime has that name. */
   loadPauseImage(name: string): Promise<void> {
     const load = async (): Promise<void> => {
-      if ((await inspectImage(this.#cri, name)) !== undefined) return;
-      const configuration = { Entrypoint: ['/pause'], Labels: { [containerLabels.ours]: 'true' } };
-      const image = { names: [name], configuration, layers: [toLayer(await createPauseLayer())] };
-      await loadImages(this.#cri, writeImageArchive([image]));
+      if ((await inspectImage(this.#cri, name)) === undefined) await buildPauseImage(this.#cri, [name]);
     };
     const loading = this.#loadingPause.get(name) ?? load().finally(() => this.#loadingPause.delete(name));
     this.#loadingPause.set(name, loading);

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join, dirname } from 'node:path';
 import type { Readable } from 'node:stream';
 import { type ImageStoreInfo, usesContainerdStore } from '@wherry/basics';
+import { isDockerImageDamaged, isLayerError } from '@wherry/basics/image-damage';
 import type Docker from 'dockerode';
 import type { ImageLayers } from '../container-runtime.ts';
 import { withDefaultTag } from '../image-name.ts';
@@ -35,10 +36,33 @@ export class DockerImages implements ImageService {
   }
 
   async status(name: string): Promise<ImageStatus | undefined> {
-    const info = await this.#docker.getImage(withDefaultTag(name)).inspect().catch(ignoreNotFound);
+    const image = this.#docker.getImage(withDefaultTag(name));
+    let info: Docker.ImageInspectInfo | undefined;
+    try {
+      info = await image.inspect().catch(ignoreNotFound);
+    } catch (error) {
+      if (!isLayerError(error)) throw error;
+      return await this.#statusOfDamaged(name);
+    }
     if (info === undefined) return undefined;
     const labels = info.Config?.Labels ?? undefined;
     return { ...imageOf(info), user: info.Config?.User ?? '', labels, layers: info.RootFS.Layers ?? [] };
+  }
+
+  /** Docker lists an image that it cannot inspect. One such image must not stop the work on all others. */
+  async #statusOfDamaged(name: string): Promise<ImageStatus | undefined> {
+    // The list has names without Docker Hub, and digests without a tag.
+    const wanted = withDefaultTag(name)
+      .replace(/^docker\.io\/(library\/)?/, '')
+      .replace(/:[^:/@]+@/, '@');
+    const listed = (await this.list()).find(
+      ({ id, tags, digests }) => id === name || [...tags, ...digests].includes(wanted),
+    );
+    return listed && { ...listed, user: '', layers: [] };
+  }
+
+  isDamaged(name: string): Promise<boolean> {
+    return isDockerImageDamaged(this.#docker.getImage(withDefaultTag(name)));
   }
 
   async pull(name: string, login: RegistryLogin | undefined): Promise<void> {

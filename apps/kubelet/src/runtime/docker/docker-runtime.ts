@@ -1,8 +1,10 @@
 import type { Duplex } from 'node:stream';
 import type { Pod } from '@wherry/api';
 import type { ConcurrencyLimit } from '@wherry/basics';
+import { isLayerError } from '@wherry/basics/image-damage';
 import type Docker from 'dockerode';
 import type { ContainerCreateOptions } from 'dockerode';
+import type { Logger } from '../../logger.ts';
 import type { ResourceSettings, ObservedContainer } from '../../pod/state/observed-pod.ts';
 import type { RuntimeOptions, SandboxConfig, ContainerConfig } from '../container-config.ts';
 import type {
@@ -44,9 +46,13 @@ import { execWithStreams, attach } from './streams/exec.ts';
 import { readLogs, logBytes } from './streams/logs.ts';
 import { PodDialer } from './streams/pod-dialer.ts';
 
+interface DockerOptions extends RuntimeOptions {
+  readonly log: Logger;
+}
+
 /** Connects to a Docker engine. The helper processes of port-forward end when the signal is aborted. */
 export async function openDocker(
-  options: RuntimeOptions,
+  options: DockerOptions,
   signal: AbortSignal,
 ): Promise<{ readonly runtime: ContainerRuntime; readonly imageService: ImageService }> {
   const { endpoint, timeoutMs, observe } = options;
@@ -67,13 +73,13 @@ class DockerRuntime implements ContainerRuntime {
   info: RuntimeInfo;
   readonly #clients: DockerClients;
   readonly #docker: Docker;
-  readonly #options: RuntimeOptions;
+  readonly #options: DockerOptions;
   readonly #dialer = new PodDialer();
   readonly #changes: ConcurrencyLimit;
   /** /etc/passwd and /etc/group by image id. The files never change. */
   readonly #accounts = new Map<string, Promise<ImageAccounts>>();
 
-  constructor(clients: DockerClients, options: RuntimeOptions, info: RuntimeInfo, signal: AbortSignal) {
+  constructor(clients: DockerClients, options: DockerOptions, info: RuntimeInfo, signal: AbortSignal) {
     this.#clients = clients;
     this.#docker = clients.docker;
     this.#options = options;
@@ -87,7 +93,7 @@ class DockerRuntime implements ContainerRuntime {
   }
 
   prepareSandboxImage(): Promise<void> {
-    return ensurePauseImage(this.#docker, this.info.sandboxImage);
+    return ensurePauseImage(this.#docker, this.info);
   }
 
   async createSandbox(config: SandboxConfig): Promise<string> {
@@ -181,8 +187,16 @@ class DockerRuntime implements ContainerRuntime {
     }));
   }
 
-  status(id: string): Promise<RuntimeStatus | undefined> {
-    return inspectContainer(this.#docker, id).catch(ignoreNotFound);
+  async status(id: string): Promise<RuntimeStatus | undefined> {
+    try {
+      return await inspectContainer(this.#docker, id).catch(ignoreNotFound);
+    } catch (error) {
+      if (!isLayerError(error)) throw error;
+      // A power cut has damaged a layer of the container. Docker can only remove it, and its pod then gets a new one.
+      await this.removeContainer(id);
+      this.#options.log.warn({ container: id, err: error }, 'damaged container removed');
+      return undefined;
+    }
   }
 
   followEvents({ opened, changed, failed }: RuntimeEventHandler, signal: AbortSignal): Promise<void> {
@@ -237,8 +251,12 @@ class DockerRuntime implements ContainerRuntime {
   }
 
   async #create(settings: ContainerCreateOptions): Promise<string> {
-    const create = (): Promise<string> =>
-      this.#changes.run(async () => (await this.#docker.createContainer(settings)).id);
+    const create = async (): Promise<string> => {
+      const container = await this.#changes.run(() => this.#docker.createContainer(settings));
+      // This fails for some damaged images. Otherwise, status() would remove one new container after another.
+      await container.inspect();
+      return container.id;
+    };
     try {
       return await create();
     } catch (error) {

@@ -36,7 +36,11 @@ export async function writeVolumeFiles(dir: string, payload: VolumeFiles, group:
     if (!isSafeVolumePath(path)) throw new Error(`invalid path in a volume: ${path}`);
   }
   const current = await readlink(join(dir, dataLink)).catch(ignoreMissing);
-  if (current !== undefined && (await hasSameFiles(join(dir, current), payload))) return false;
+  if (current !== undefined && (await hasSameFiles(join(dir, current), payload))) {
+    // A crash may have ended the last write before this step.
+    await linkNames(dir, payload);
+    return false;
+  }
 
   const stamp = new Date().toISOString().slice(0, 19).replaceAll(/[-T:]/g, '_');
   const newDir = await mkdtemp(join(dir, `..${stamp}.`));
@@ -50,6 +54,7 @@ export async function writeVolumeFiles(dir: string, payload: VolumeFiles, group:
     await chmod(target, group === undefined ? file.mode : file.mode | 0o440);
   }
   const name = newDir.slice(dir.length + 1);
+  await rm(join(dir, '..data_tmp'), { force: true });
   await symlink(name, join(dir, '..data_tmp'));
   await rename(join(dir, '..data_tmp'), join(dir, dataLink));
   await linkNames(dir, payload);

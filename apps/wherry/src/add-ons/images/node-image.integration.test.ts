@@ -13,7 +13,8 @@ function imageOf(app: string, content = 'first'): NodeImage {
 
 function recordingRuntime(loads: (readonly NewImage[])[]): HostRuntime {
   const find = (name: string) => loads.flat().findLast(({ names }) => names.includes(name));
-  const runtime: Pick<HostRuntime, 'contentOf' | 'loadImages'> = {
+  const runtime: Pick<HostRuntime, 'contentOf' | 'isDamaged' | 'loadImages'> = {
+    isDamaged: async () => false,
     contentOf: async (name) => find(name)?.configuration.Labels?.[contentLabel],
     loadImages: async (images) => void loads.push(images),
   };

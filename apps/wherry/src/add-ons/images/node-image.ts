@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { createReadStream, existsSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { type HostFile, librariesOf, mountNodejsLabel, nodejsFiles } from '@wherry/basics/nodejs-files';
@@ -49,7 +50,7 @@ export async function ensureNodeImage(
   return image.name;
 }
 
-/** Builds the images that the runtime lacks, and loads them as one archive. They share the layer with Node.js. */
+/** Builds the images that are missing or damaged in the runtime. */
 export async function ensureNodeImages(
   runtime: HostRuntime,
   images: readonly NodeImage[],
@@ -60,9 +61,29 @@ export async function ensureNodeImages(
     const contents = await Promise.all(namesOf(image).map((name) => runtime.contentOf(name)));
     if (contents.some((content) => content !== image.content)) missing.push(image);
   }
-  if (missing.length === 0) return;
+  await loadNodeImages(runtime, missing, nodejs, []);
+
+  // A runtime never unpacks a layer that it has, so even a new image can be damaged. On a new layer, all layers are new.
+  const damaged: NodeImage[] = [];
+  for (const image of images) {
+    const verdicts = await Promise.all(namesOf(image).map((name) => runtime.isDamaged(name)));
+    if (verdicts.includes(true)) damaged.push(image);
+  }
+  const unique = await layerOf([{ data: Buffer.from(randomUUID()), target: '/.rebuilt' }]);
+  await loadNodeImages(runtime, damaged, nodejs, [unique]);
+}
+
+/** Loads images as one archive. They share the layer with Node.js. */
+async function loadNodeImages(
+  runtime: HostRuntime,
+  images: readonly NodeImage[],
+  nodejs: NodejsSource,
+  below: readonly Layer[],
+): Promise<void> {
+  if (images.length === 0) return;
   const base = nodejs === 'included' ? await layerOf([...(await nodejsFiles()), ...nodeLicense()]) : undefined;
-  await runtime.loadImages(await Promise.all(missing.map((image) => buildImage(image, base))));
+  const built = await Promise.all(images.map((image) => buildImage(image, base)));
+  await runtime.loadImages(built.map((image) => ({ ...image, layers: [...below, ...image.layers] })));
 }
 
 function namesOf({ name, aliases = [] }: NodeImage): string[] {

@@ -44,7 +44,7 @@ export async function checkMembership(paths: ClusterPaths, host: Host, now: Date
 async function checkImages(paths: ClusterPaths, host: Host): Promise<Finding[]> {
   const lost = await findLostImages(paths, host);
   if (lost === undefined) return [];
-  const problem = `missing on this host, so their pods cannot start here: ${lost.join(', ')}`;
+  const problem = `damaged or missing on this host, so their pods cannot start here: ${lost.join(', ')}`;
   const remedy = ['wherry', ...wherryCommandLine(paths, 'maintain').slice(2)].map(shellWord).join(' ');
   return [finding('images', lost.length === 0, { found: 'those of all add-ons', problem, remedy })];
 }

@@ -9,10 +9,11 @@ import {
 import { gatherCisFacts } from '../../checks/cis/gather-cis.ts';
 import { checkBackups } from '../../checks/cluster/check-backups.ts';
 import { checkAcme } from '../../checks/cluster/check-acme.ts';
-import { checkMembership } from '../../checks/cluster/check-membership.ts';
+import { checkMembership, orUnchecked } from '../../checks/cluster/check-membership.ts';
 import { checkSharedVolumes, missingNfsPrograms } from '../../checks/cluster/check-shared-volumes.ts';
 import { gatherClocks } from '../../checks/cluster/gather-clocks.ts';
 import { failOnProblems, withPlainErrors } from '../../checks/host-checks.ts';
+import { checkImageDamage } from '../../checks/host/check-image-damage.ts';
 import { checkMachine, checkMachineForCluster } from '../../checks/host/check-list.ts';
 import { evaluateClocks } from '../../checks/host/check-clock.ts';
 import { type ClusterConfiguration, defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
@@ -152,7 +153,12 @@ function hostOrDefaults(
 async function checkAsMember(paths: ClusterPaths, isRecordReadable: boolean): Promise<Finding[]> {
   const host = isRecordReadable && process.getuid?.() === 0 ? findCompleteHost(paths) : undefined;
   if (host === undefined) return [];
-  const checks = [checkMembership(paths, host, new Date()), checkSharedVolumes(paths, host), checkAcme(paths)];
+  const checks = [
+    checkMembership(paths, host, new Date()),
+    checkSharedVolumes(paths, host),
+    checkAcme(paths),
+    orUnchecked('files of images', () => checkImageDamage(paths, host.runtimeEndpoint)),
+  ];
   return (await Promise.all(checks)).flat();
 }
 

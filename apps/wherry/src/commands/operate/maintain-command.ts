@@ -21,7 +21,7 @@ export const maintainCommand: CommandSpec = defineCommand({
   usage: '[flags]',
   description: `Renew the certificates of this host that have less than four months left, and restart the daemons that use them. If the
 address of this host is gone and no flag gave it, move to the new one. Build the images of add-ons again if they were
-removed, and restore the link /var/lib/kubelet. Make a scheduled backup if one is due. Pods keep running.
+removed or damaged, and restore the link /var/lib/kubelet. Make a scheduled backup if one is due. Pods keep running.
 
 Missing and damaged files of this host are rebuilt. For those that cannot be, the command prints the remedy.
 While "wherry certs rotate" runs, the command does the part of this host.
@@ -30,12 +30,19 @@ Each host runs this command by itself, at its start and regularly afterwards. It
   flags: {
     ...homeFlag,
     'demo-image': bool(`Build the image ${demoImage} on this host too, and restore it from now on`),
+    'remove-damaged-images': bool(
+      'Remove all images whose files have lost their content, and their containers in this cluster',
+    ),
   },
   run: async ({ flags, args, out, io }) => {
     if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
     requireRoot('wherry maintain');
     const paths = clusterPaths(flags.home || undefined);
     if (flags['demo-image']) await recordDemoImage(paths);
+    if (flags['remove-damaged-images']) {
+      const { removeDamagedImages } = await import('../../life-cycle/maintenance/remove-damaged-images.ts');
+      await withPlainErrors(() => removeDamagedImages(paths, out));
+    }
     let isIdle = false;
     try {
       isIdle = !(await hasPendingWork(paths, io.now()));

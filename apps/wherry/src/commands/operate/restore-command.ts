@@ -17,7 +17,7 @@ the one that made the backup, and may have another address. Changes since the ba
 restored too, unless their directories have data.
 
 The file and the host are checked first. If a check fails, nothing is changed. If the command is interrupted, run
-"wherry reset" and start again.
+it again.
 
 With --in-place, take the cluster of this control plane back to a backup or a snapshot. Keys, settings and volumes stay
 as they are. The file is verified first. The old store is kept, and the command prints its path.

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, globSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgram, writeFileAtomicallySync } from '@wherry/basics';
+import { flushFolder, runProgram, writeFileAtomicallySync } from '@wherry/basics';
 import { deployFilePath, programPath } from '@wherry/bundle/program-path';
 import type { Damage } from '../../host/files/record-file.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
@@ -32,7 +32,14 @@ export interface SystemdHost {
 
 export const hostSystemd: SystemdHost = {
   unitFolder: '/etc/systemd/system',
-  run: (program, args) => runProgram(program, args, { timeoutMs }),
+  async run(program, args) {
+    const output = await runProgram(program, args, { timeoutMs });
+    // systemd does not flush the links that start units at a boot. It removes their folder with the last link.
+    if (args[0] === 'enable' || args[0] === 'disable')
+      for (const name of ['.', ...globSync('{multi-user,timers}.target.wants', { cwd: this.unitFolder })])
+        await flushFolder(join(this.unitFolder, name));
+    return output;
+  },
 };
 
 /** Manages daemons as systemd units, which are created from the templates in deploy/systemd. */

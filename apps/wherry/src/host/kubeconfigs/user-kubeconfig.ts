@@ -128,7 +128,7 @@ function merge(target: Target, adminConfig: KubeconfigFile): string {
   withPermissionsOf(target, () => {
     mkdirSync(dirname(path), { recursive: true, mode: 0o750 });
     // The file is written in place, because it may be a link or a mount.
-    writeFileSync(path, stringify(merged, { lineWidth: 0 }), { mode: 0o600 });
+    writeFileSync(path, stringify(merged, { lineWidth: 0 }), { mode: 0o600, flush: true });
   });
   return path;
 }
@@ -151,8 +151,8 @@ function restore(target: Target): void {
   };
   withPermissionsOf(target, () => {
     if (normalizedContent(rest) !== normalizedContent(before))
-      writeFileSync(path, stringify(rest, { lineWidth: 0 }), { mode: 0o600 });
-    else if (original !== undefined) writeFileSync(path, original);
+      writeFileSync(path, stringify(rest, { lineWidth: 0 }), { mode: 0o600, flush: true });
+    else if (original !== undefined) writeFileSync(path, original, { flush: true });
     else removeFileAndEmptyFolder(path);
   });
 }

@@ -1,8 +1,8 @@
-import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { secrets } from '@wherry/api';
-import { joinHostPort } from '@wherry/basics';
+import { joinHostPort, writeFileAtomicallySync } from '@wherry/basics';
 import { sharedFiles } from '@wherry/pki/cluster-keys';
 import { buildAppImages } from '../../add-ons/images/app-images.ts';
 import { buildDemoImage } from '../../add-ons/images/demo.ts';
@@ -98,7 +98,8 @@ export async function joinNode(cluster: NamedCluster, node: LocalNode, { role }:
   for (const name of role === 'control-plane' ? sharedFiles : []) {
     const target = join(node.paths.pki, name);
     mkdirSync(dirname(target), { recursive: true, mode: 0o700 });
-    copyFileSync(join(plane.paths.pki, name), target);
+    const source = join(plane.paths.pki, name);
+    writeFileAtomicallySync(target, readFileSync(source), { mode: statSync(source).mode & 0o777 });
   }
   const document = { ...hostConfiguration(cluster, 'JoinConfiguration'), discovery: { bootstrapToken } };
   const warnings = await runSetup(cluster, node, ['join', `--control-plane=${role === 'control-plane'}`], [document]);

@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { shellWord } from '@wherry/basics';
+import { dirname, join } from 'node:path';
+import { flushFolder, shellWord } from '@wherry/basics';
 import { NfsExport } from '@wherry/basics/nfs-export';
 import { CliError } from '@wherry/command-line';
 import { multiHostConflict } from '../../checks/host-checks.ts';
@@ -80,6 +80,9 @@ export async function removeClusterFiles(step: Step, verb: 'down' | 'reset', opt
   let left: Leftovers = { volumes: [], others: [] };
   await step('data, certificates and logs', async () => {
     left = removeFiles(options);
+    // Otherwise a power cut would bring a part of the cluster back.
+    const folders = [options.paths.config, options.paths.state].flatMap((folder) => [folder, dirname(folder)]);
+    for (const folder of folders) if (existsSync(folder)) await flushFolder(folder);
   });
   const home = options.customHome ? ` --home=${shellWord(options.paths.home)}` : '';
   process.stdout.write(formatLeftovers(left, `wherry ${verb}${home}`));

@@ -53,21 +53,24 @@ export async function findOtherControlPlanes(
 
 /**
  * Looks for the cluster of a backup from an empty host.
+ * @param ownAddress the address of the apiserver that an interrupted restore may have started on this host
  * @throws {CliError} if it works
  */
 export async function requireClusterDown(
   paths: ClusterPaths,
   file: string,
   plan: RestorePlan,
+  ownAddress?: string,
 ): Promise<OtherControlPlanes> {
   const planes = serversOfMembers((await snapshotStatus(readStoreSnapshot(file))).members);
   const known = [...planes, ...serversOfNames(plan.settings.cluster), ...(await serversInBackup(file))];
   const survey = await surveyStores(await accessOfBackup(paths, plan.files), known, timeoutMs);
-  if (survey.running.some(({ hasLeader }) => hasLeader))
+  const running = survey.running.filter(({ address }) => address !== ownAddress);
+  if (running.some(({ hasLeader }) => hasLeader))
     throw new CliError(
-      `${stillRunning(survey.running)} To keep the running cluster, add this host to it with "wherry join" instead`,
+      `${stillRunning(running)} To keep the running cluster, add this host to it with "wherry join" instead`,
     );
-  return { ...survey, silent: findSilent(planes, survey) };
+  return { ...survey, running, silent: findSilent(planes, survey) };
 }
 
 /** @throws {CliError} if a control plane runs, because there would be two clusters after a restore on this one */

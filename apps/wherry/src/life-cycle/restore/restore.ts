@@ -17,9 +17,10 @@ import {
 } from '../../host/network/node-addresses.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
+import { hasHadStore } from '../../host/store-folders.ts';
 import { enableLiveRestore } from '../../runtimes/docker-configuration.ts';
 import { chooseUpRuntime } from '../../runtimes/ensure-runtime.ts';
-import { readStoreSnapshot } from '../../store/backups/archive.ts';
+import { type BackupManifest, readStoreSnapshot } from '../../store/backups/archive.ts';
 import { isBackupFile } from '../../store/backups/backup-head.ts';
 import { type RestorePlan, verifyRestorable } from '../../store/backups/restore-plan.ts';
 import { inheritBackupDirectory } from '../backups/backup-directory.ts';
@@ -61,7 +62,7 @@ export async function restore(options: RestoreOptions): Promise<string> {
       `${file} is not a file of "wherry backup". A snapshot has no keys, so it needs --in-place on a control plane of its cluster`,
     );
   const { manifest, revision, plan } = await verifyRestorable(file, paths);
-  failOnProblems(occupiedHostProblems(paths, plan));
+  if (!hasUnfinishedRestore(paths, manifest, plan)) failOnProblems(occupiedHostProblems(paths, plan));
   const done = `\nThe cluster is restored as it was at ${manifest.createdAt}.\n`;
   warnOfOmitted(manifest);
   const volumes = options.volumes ? (manifest.volumes ?? []) : [];
@@ -81,7 +82,7 @@ export async function restore(options: RestoreOptions): Promise<string> {
     await unpackAndStart(singleHost(1, plan.settings, undefined, runtime));
     return done;
   }
-  const others = await requireClusterDown(paths, file, plan);
+  const others = await requireClusterDown(paths, file, plan, readJoinedHost(paths)?.nodeIp);
   const runtimeEndpoint = options.runtimeEndpoint ?? (await defaultRuntime(paths));
   const given = splitAddresses(options.nodeIp);
   failOnProblems(givenAddressProblems(given));
@@ -100,6 +101,19 @@ export async function restore(options: RestoreOptions): Promise<string> {
   const endpoint = balancerEndpoint(host.cluster);
   const workers = endpoint === undefined ? workerInstructions(host) : `Make ${endpoint} lead to ${host.nodeIp}.\n`;
   return `${done}This host is its only control plane, ${host.nodeName}. On other control planes, run "wherry recover --from=${host.nodeIp}".\n${await lostNodesAdvice(paths, host)}${workers}`;
+}
+
+/** Whether this host has only the beginning of the cluster in a backup, as an interrupted restore leaves it. */
+function hasUnfinishedRestore(
+  paths: ClusterPaths,
+  { setup, nodeName }: BackupManifest,
+  { files }: RestorePlan,
+): boolean {
+  const host = readJoinedHost(paths);
+  const keys = ['ca.crt', 'ca.key'].map((name) => join(paths.pki, name)).filter((path) => existsSync(path));
+  if (keys.some((path) => !files.get(path)?.equals(readFileSync(path)))) return false;
+  if (setup === 'up') return host === undefined && keys.length > 0 && !hasHadStore(paths);
+  return host?.complete === false && host.nodeName === nodeName && host.store?.state === 'new';
 }
 
 function occupiedHostProblems(paths: ClusterPaths, { files }: RestorePlan): string[] {

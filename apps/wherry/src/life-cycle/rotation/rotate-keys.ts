@@ -1,7 +1,6 @@
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodes, pods } from '@wherry/api';
-import { leavingFreeSpace, poll } from '@wherry/basics';
+import { leavingFreeSpace, poll, removeFileDurablySync } from '@wherry/basics';
 import { formatTime, type RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import { newAuthorityOf, type Plan, readPlan } from '../../certs/rotation/plan.ts';
@@ -139,7 +138,7 @@ async function finishWithBackup(paths: ClusterPaths, host: Host, message: string
     const content = makeBackup(paths, { store, near: path, now, warn: (text) => progress.warn(text) });
     await writePrivateFile(path, leavingFreeSpace(folder, content));
   });
-  rmSync(messagePath(paths));
+  removeFileDurablySync(messagePath(paths));
   return `${message}Earlier backups have the old keys. Copy this one to a safe place: ${path}\n`;
 }
 

@@ -17,8 +17,8 @@ export interface ImageService {
   status(name: string): Promise<ImageStatus | undefined>;
   /** Whether files of an image have lost their content. It is false for an image that cannot be checked. */
   isDamaged(name: string): Promise<boolean>;
-  /** Pulls an image. Fails if the pull makes no progress for five minutes. */
-  pull(name: string, login: RegistryLogin | undefined): Promise<void>;
+  /** Pulls an image. Fails if the pull makes no progress for five minutes, or if the signal cancels it. */
+  pull(name: string, login: RegistryLogin | undefined, signal?: AbortSignal): Promise<void>;
   /** Throws unless the registry accepts the login for an image. A pull by digest may not contact the registry. */
   verifyLogin(name: string, login: RegistryLogin | undefined): Promise<void>;
   /** Removes a name, and the image with its last name, or with any name. Fails if a container uses the image. */

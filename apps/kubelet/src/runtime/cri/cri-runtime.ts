@@ -107,7 +107,7 @@ export class CriRuntime implements ContainerRuntime {
     });
   }
 
-  async createSandbox(config: SandboxConfig): Promise<string> {
+  async createSandbox(config: SandboxConfig, signal?: AbortSignal): Promise<string> {
     const image = this.info.sandboxImage;
     // The runtime would pull a missing image, also one under wherry/.
     if (ownImageName(image) !== undefined) {
@@ -116,6 +116,7 @@ export class CriRuntime implements ContainerRuntime {
         this.#options.log.debug({ image, err: error }, 'built-in sandbox image not loaded');
       });
     }
+    signal?.throwIfAborted();
     return converted(this.#sandboxes.run(config, image));
   }
 
@@ -128,13 +129,15 @@ export class CriRuntime implements ContainerRuntime {
     return converted(this.#sandboxes.remove(id));
   }
 
-  async createContainer(config: ContainerConfig): Promise<string> {
+  async createContainer(config: ContainerConfig, signal?: AbortSignal): Promise<string> {
+    signal?.throwIfAborted();
     const id = await converted(this.#createContainer(config));
     this.#flushOnce(config.imageId);
     return id;
   }
 
-  async startContainer(containerId: string): Promise<void> {
+  async startContainer(containerId: string, signal?: AbortSignal): Promise<void> {
+    signal?.throwIfAborted();
     await converted(this.#cri.runtime.call('StartContainer', { containerId }));
   }
 

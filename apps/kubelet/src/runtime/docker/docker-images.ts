@@ -65,9 +65,10 @@ export class DockerImages implements ImageService {
     return isDockerImageDamaged(this.#docker.getImage(withDefaultTag(name)));
   }
 
-  async pull(name: string, login: RegistryLogin | undefined): Promise<void> {
+  async pull(name: string, login: RegistryLogin | undefined, signal?: AbortSignal): Promise<void> {
+    const options = { ...registryOptions(login), ...(signal && { abortSignal: signal }) };
     // Without a tag, Docker would pull all tags.
-    const progress = await this.#dockerWithoutTimeout.pull(withDefaultTag(name), registryOptions(login));
+    const progress = await this.#dockerWithoutTimeout.pull(withDefaultTag(name), options);
     await waitForSuccess(progress as Readable, `pull of ${name}`);
   }
 

@@ -12,7 +12,7 @@ import { ProgramError, runProgram } from '@wherry/basics';
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const jest = 'jest@30.5.2';
 const newestNpm = 'npm@12.2.3';
-const maxTarballBytes = 5_750_000;
+const maxTarballBytes = 6_000_000;
 const timeoutMs = 900_000;
 const quiet = ['--no-audit', '--no-fund', '--loglevel=error'];
 

@@ -33,6 +33,7 @@ type OwnReason =
   | 'InvalidImageName'
   | 'ImageNotFound'
   | 'ImageNotOnNode'
+  | 'ImageDamaged'
   | 'RegistryLogin'
   | 'RegistryUnreachable'
   | 'ImagePull'
@@ -111,6 +112,7 @@ type OwnReason =
   | 'ManualUpdate'
   | 'OrderedStart'
   | 'NoHeadlessService'
+  | 'DockerLogsNotMounted'
   | 'EarlierFailure'
   // Autoscalers
   | 'MissingScaleTarget'

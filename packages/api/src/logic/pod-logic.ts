@@ -11,7 +11,7 @@ export {
 export { isTimeZone, nextCronTime, parseCronSchedule } from './cron.ts';
 export { localPath } from './local-path.ts';
 export { featuresForScheduling, missingNodeFeatures } from './node-features.ts';
-export { imageBuildCommand, ownImageName } from './own-images.ts';
+export { damagedImageMessage, imageBuildCommand, ownImageName } from './own-images.ts';
 export { podLimits, podRequests, withResourcesDuringResize } from './pod-requests.ts';
 export {
   defaultRequestsAndHostPorts,

@@ -53,7 +53,7 @@ if (options.soak) {
   process.env['FUZZ_SEED'] ??= String(randomInt(2 ** 31));
 }
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
-process.once('exit', () => spawnSync('scripts/hand-over', { stdio: 'inherit' }));
+process.once('exit', () => spawnSync(`${checkoutRoot}scripts/hand-over`, { stdio: 'inherit' }));
 
 const selected = select().filter((suite) => !(options.continue && hasPassedInFull(suite)));
 if (options.list) {

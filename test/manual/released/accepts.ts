@@ -94,7 +94,7 @@ function valuesOf({
     string: given ?? 'a',
     integer: String(Math.max(Number(given ?? 1), min)),
     boolean: given ?? 'true',
-    duration: `${Number(initial)}ms`,
+    duration: `${Number(initial ?? 1_000)}ms`,
     list: Array.isArray(initial) && initial.length > 0 ? initial.join(',') : 'a,b',
     map: `a${separator}b`,
   };

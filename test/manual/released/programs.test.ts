@@ -63,7 +63,7 @@ describeReleased('tests from the documents of a released version', (commit) => {
 function writeExamples(files: ReleasedFiles, page: string): string[] {
   const imports: string[] = [];
   return parsePage(readFileSync(files.path(page), 'utf8'))
-    .blocks.filter(({ language, text }) => language === 'ts' && !text.startsWith('// docs/'))
+    .blocks.filter(({ language, text }) => language === 'ts' && !/^\/\/ (docs|examples)\//.test(text))
     .filter(({ text }) => !/\bcluster\./.test(text) || text.includes('startCluster('))
     .map(({ line, text }) => {
       const file = `docs/examples/${page.replaceAll('/', '-')}-${line}.ts`;

@@ -84,8 +84,8 @@ export function isOnPath(program: string): boolean {
   return findOnPath(program) !== undefined;
 }
 
-export function findOnPath(program: string): string | undefined {
-  const folders = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`.split(':').filter((folder) => folder !== '');
+export function findOnPath(program: string, path: string = process.env['PATH'] ?? ''): string | undefined {
+  const folders = `${path}:/usr/sbin:/sbin`.split(':').filter((folder) => folder !== '');
   return folders.map((folder) => `${folder}/${program}`).find(isProgram);
 }
 

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mountNodejsLabel } from '@wherry/basics/nodejs-files';
 import type { NewImage } from '@wherry/cri';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { contentLabel, type HostRuntime } from '../../runtimes/host-runtime.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { chooseNodejsSource, ensureNodeImages, type NodeImage } from './node-image.ts';
@@ -51,4 +51,18 @@ test.skipIf(existsSync('/sys/fs/selinux/enforce')).for([
   writeFileSync(program, '');
   chmodSync(program, mode);
   expect(chooseNodejsSource(flags, program)).toBe(source);
+});
+
+test('an image gets the programs of its own PATH, also if the host prefers others, such as the Rust coreutils', async () => {
+  const layerWithSleep = async () => {
+    const loads: NewImage[][] = [];
+    await ensureNodeImages(recordingRuntime(loads), [{ ...imageOf('a'), programs: ['sleep'] }], 'mounted');
+    return loads[0]![0]!.layers[0]!.hash;
+  };
+  const usual = await layerWithSleep();
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'sleep'), '#!/bin/sh', { mode: 0o755 });
+  vi.stubEnv('PATH', `${folder}:${process.env['PATH']}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(await layerWithSleep()).toBe(usual);
 });

@@ -8,6 +8,7 @@ import { contentLabel, type HostRuntime, wherryLabel } from '../../runtimes/host
 
 /** Folder for licenses and notices in all images. */
 export const licenseFolder = '/licenses';
+const imagePath = '/usr/local/bin:/usr/bin:/bin';
 
 /** Whether the kubelet mounts its own Node.js into the containers of an image, or the image includes a copy. */
 export type NodejsSource = 'mounted' | 'included';
@@ -100,14 +101,15 @@ function nodeLicense(): HostFile[] {
 
 async function buildImage(image: NodeImage, base: Layer | undefined): Promise<NewImage> {
   const { content, script, files = [], env } = image;
-  const programs = image.programs.flatMap((program) => findOnPath(program) ?? []);
+  // A program keeps its path, so a container finds only those in the folders of the image's PATH.
+  const programs = image.programs.flatMap((program) => findOnPath(program, imagePath) ?? []);
   const libraries = new Set((await Promise.all(programs.map(librariesOf))).flat());
   const copies = [...programs, ...libraries].map((path) => ({ source: path, target: path }));
   const layer = await layerOf([script, ...files, ...copies]);
   return {
     names: namesOf(image),
     configuration: {
-      Env: Object.entries({ PATH: '/usr/local/bin:/usr/bin:/bin', ...env }).map(([key, value]) => `${key}=${value}`),
+      Env: Object.entries({ PATH: imagePath, ...env }).map(([key, value]) => `${key}=${value}`),
       WorkingDir: image.workingDir,
       Entrypoint: ['node', script.target],
       Labels: { [wherryLabel]: 'true', [contentLabel]: content, [mountNodejsLabel]: String(base === undefined) },

@@ -44,7 +44,10 @@ async function findLayerFolders(cri: Cri, snapshot: string): Promise<string[]> {
     if (error instanceof ProgramError) return [];
     throw error;
   }
-  await runSnapshots(cri, 'remove', view);
+  await runSnapshots(cri, 'remove', view).catch((error: Error) => {
+    // containerd's garbage collector may have removed the view already.
+    if (!error.message.endsWith('not found')) throw error;
+  });
   const [{ Source: source, Options: options }] = JSON.parse(mounts) as [{ Source: string; Options: string[] }];
   const lower = options.find((option) => option.startsWith('lowerdir='));
   return lower === undefined ? [source] : lower.slice('lowerdir='.length).split(':').reverse();

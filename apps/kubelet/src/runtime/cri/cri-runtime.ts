@@ -132,7 +132,7 @@ export class CriRuntime implements ContainerRuntime {
   async createContainer(config: ContainerConfig, signal?: AbortSignal): Promise<string> {
     signal?.throwIfAborted();
     const id = await converted(this.#createContainer(config));
-    this.#flushOnce(config.imageId);
+    await this.#flushOnce(config.imageId);
     return id;
   }
 
@@ -263,12 +263,12 @@ export class CriRuntime implements ContainerRuntime {
     }
   }
 
-  /** containerd unpacks an image for its first container at the latest, and flushes nothing. The pod does not wait. */
-  #flushOnce(imageId: string): void {
+  /** containerd unpacks an image for its first container at the latest, and flushes nothing. */
+  async #flushOnce(imageId: string): Promise<void> {
     if (this.#flushedImages.has(imageId)) return;
     if (this.#flushedImages.size >= maxKnownImages) this.#flushedImages.clear();
     this.#flushedImages.add(imageId);
-    flushImageStore(this.info.imageFsPath).catch((error: unknown) => {
+    await flushImageStore(this.info.imageFsPath).catch((error: unknown) => {
       this.#options.log.warn({ image: imageId, err: error }, 'image not flushed');
     });
   }

@@ -112,6 +112,7 @@ type OwnReason =
   | 'ManualUpdate'
   | 'OrderedStart'
   | 'NoHeadlessService'
+  | 'DockerLogsNotMounted'
   | 'EarlierFailure'
   // Autoscalers
   | 'MissingScaleTarget'

@@ -1,5 +1,5 @@
 // These tests run in order, and each moves the volumes to the other host. The power cuts lose the page cache.
-import { afterAll, beforeAll, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Cluster } from '../../harness/hosts/cluster.ts';
 import { healthy } from '../../harness/hosts/daemons.ts';
 import type { Host } from '../../harness/hosts/host.ts';
@@ -42,8 +42,12 @@ test('a second run ends a move after a power cut of both hosts', async () => {
 test('a finished move survives a power cut of both hosts', async () => {
   const writer = writers[0]!;
   await plane.wherryOk(writer.moveTo(plane));
+  // The new pod does not flush its own lines, so they may be lost.
+  const moved = await writer.sh(plane, `sed '/${worker.name} end/q' log`);
   await cutBothHosts('missing files');
-  await writer.expectMoved(worker, plane);
+  await writer.expectOn(plane);
+  expect((await writer.sh(plane, 'cat log')).slice(0, moved.length)).toBe(moved);
+  expect(await writer.folders(worker)).toEqual([expect.stringMatching(/^\.old-/)]);
 });
 
 async function cutBothHosts(loss: Loss): Promise<void> {

@@ -45,7 +45,7 @@ beforeAll(async () => {
   const { cert, key } = cluster.serving;
   const docker = createDockerClient(join(dir, 'socket'));
   const imageService = new DockerImages({ docker, dockerWithoutTimeout: docker });
-  const parts = { client: cluster.client, nodeName: 'here', imageService };
+  const parts = { client: cluster.client, nodeName: 'here', imageService, runtime: { info: { imageFsPath: '' } } };
   const manager = { retryImages: () => retried++ };
   const common = { host: '127.0.0.1', port: 0, cert, key, clientCa: cluster.config.ca, log: createLogger('test') };
   const configuration = { streamingConnectionIdleTimeout: 0 };

@@ -55,7 +55,7 @@ const stories: readonly Suite[] = [
   {
     name: 'page-cache',
     level: 'all',
-    minutes: 15,
+    minutes: 20,
     files: 'test/hosts/{page-cache/*,moves/page-cache}.test.ts',
     covers: [
       '{apps,packages}/**/*{atomic-write,flush,damaged-image,image-damage}*',

@@ -69,7 +69,7 @@ export const installSuites: readonly Suite[] = [
     files: ['test/install/tarball/arm64'],
     covers: bundle,
   },
-  ...['01', '02', '03', '04', '05', '06', '08', '09', '1'].map(
+  ...['01', '02', '03', '04', '05', '06', '07', '08', '09', '1'].map(
     (part): Suite => ({
       name: `vm-${part}`,
       level: 'soak',

@@ -36,7 +36,7 @@ describeReleased(
     test('hosts of init and of up are read as they were written', async () => {
       using sources = ReleasedFiles.sources(commit);
       const write = await sources.load<typeof writeHost>('apps/wherry/src/host/host.ts', 'writeHost');
-      const settings = { cluster, kubeletExtraArgs, hostBackup: { directory: '/disk', volumes: true } };
+      const settings = { cluster, kubeletExtraArgs, hostBackup: { directory: '/disk', volumes: true } as const };
       for (const host of [{ ...plane, ...settings, runtimeEndpoint }, singleHost(1, settings, '', runtimeEndpoint)]) {
         const paths = clusterPaths(temporaryFolder());
         mkdirSync(join(paths.state, 'apiserver/log'), { recursive: true });

@@ -37,7 +37,7 @@ test('pods that are deleted while they wait for the runtime start no container, 
   const api = node.client.resource(pods);
   node.runtime.signal('SIGSTOP');
   try {
-    for (const name of names) await node.create(name, {});
+    for (const name of names) await node.create(name, { dnsPolicy: 'Default' });
     for (const name of names) await node.pod(name, ({ status }) => status?.startTime !== undefined);
     for (const name of names) await api.delete(name, { namespace });
     // The kubelet receives this pod after the deletions.

@@ -2,7 +2,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { bundleDashboard } from './bundle-dashboard.ts';
 
-const maxBytes = 590_000;
+const maxBytes = 610_000;
 const maxFirstBytes = 60_000;
 
 test('the page of the dashboard is small, and loads large libraries only with their views', {

@@ -38,6 +38,7 @@ const ownPackages = {
   '@wherry/api/load-balancer-add-on': '/packages/api/src/logic/load-balancer-add-on.ts',
   '@wherry/api/pod-logic': '/packages/api/src/logic/pod-logic.ts',
   '@wherry/api/rbac': '/packages/api/src/logic/rbac.ts',
+  '@wherry/api/volume-copies': '/packages/api/src/logic/volume-copies.ts',
   '@wherry/api/volume-usage': '/packages/api/src/logic/volume-usage.ts',
   '@wherry/apimachinery': '/packages/apimachinery/src/index.ts',
   '@wherry/apimachinery/metadata-fields': '/packages/apimachinery/src/metadata-fields.ts',

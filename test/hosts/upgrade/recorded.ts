@@ -94,7 +94,7 @@ const exceptions: readonly Exception[] = [
   },
   { objects: isOfAddOn, changes: /^(?!metadata\.uid)/, why: 'the add-ons are replaced by those of this version' },
   {
-    objects: ({ kind, metadata }) => kind === 'APIService' && metadata.name === 'v1beta1.metrics.k8s.io',
+    objects: ({ kind, metadata }) => kind === 'APIService' && metadata.name.endsWith('.metrics.k8s.io'),
     changes: /^status/,
     why: 'the API is not available while its add-on is replaced',
   },

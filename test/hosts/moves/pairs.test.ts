@@ -44,7 +44,8 @@ test('a restore of the store to a time before moves loses no data', async () => 
   ]);
   const all = [pruned, back, taken, dropped];
   await plane.wherryOk(back.moveTo(worker));
-  const [store, volumes] = [`${plane.folder}/store.backup`, `${worker.folder}/volumes.backup`];
+  const store = `${plane.folder}/store.backup`;
+  const volumes = `${worker.folder}/volumes.backup`;
   await plane.wherryOk(['backup', store]);
   await worker.wherryOk(['backup', '--volumes', volumes]);
   await plane.wherryOk(['volume', 'move', ...all.map(({ name }) => name), '--to=host1']);

@@ -511,6 +511,7 @@ test('an item may omit some of its keys, as a device without a shareID does', ()
 test('an update takes a map that has become atomic from the owners of its keys', () => {
   const owner = { ...managerFixture('a'), time: now, fields: { 'f:spec': { 'f:selector': { 'f:x': {} } } } };
   const write = writeContext(managerFixture('b', 'Update'));
-  const [before, after] = ['1', '2'].map((x) => ({ spec: { selector: { x } } }));
+  const before = { spec: { selector: { x: '1' } } };
+  const after = { spec: { selector: { x: '2' } } };
   expect(managersAfterUpdate(write, [owner], before, after).map(({ name }) => name)).toEqual(['b']);
 });

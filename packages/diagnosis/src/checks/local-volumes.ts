@@ -24,13 +24,20 @@ interface Group {
   readonly pods: Pod[];
 }
 
-const workloadKinds = ['CronJob', 'Deployment', 'Job', 'ReplicaSet', 'ReplicationController', 'StatefulSet'] as const;
+const kindsWithLaterPods = [
+  'CronJob',
+  'Deployment',
+  'Job',
+  'ReplicaSet',
+  'ReplicationController',
+  'StatefulSet',
+] as const;
 
 /** Reports the local-path volumes whose node is lost, whose data is elsewhere, or whose move is unfinished. */
 export function* checkLocalVolumes(view: ClusterView): Iterable<Fault> {
   if (view.snapshot.volumes === undefined) return;
   const laterPods = laterPodsOf({
-    workloads: workloadKinds.flatMap((kind): readonly Workload[] => view.list(kind)),
+    workloads: kindsWithLaterPods.flatMap((kind): readonly Workload[] => view.list(kind)),
     pods: view.list('Pod'),
     claims: view.list('PersistentVolumeClaim'),
   });

@@ -2,7 +2,7 @@ import type { Lease } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import type { ResourceClient } from '@wherry/client';
 
-/** By default, a kubelet renews its Lease every ten seconds. */
+/** The time to wait for a kubelet to renew its Lease, which it does every ten seconds by default. */
 const renewalTimeoutMs = 15_000;
 
 /**

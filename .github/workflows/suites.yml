@@ -5,7 +5,7 @@ on:
   workflow_call:
     inputs:
       level:
-        description: core, all or soak
+        description: ci, all or soak
         type: string
         required: true
 
@@ -30,9 +30,8 @@ jobs:
       - id: list
         shell: bash
         run: |
-          flags=()
-          if [ "$LEVEL" != core ]; then flags=("--$LEVEL"); fi
-          suites=$(scripts/test "${flags[@]}" --list)
+          suites=$(scripts/test "--$LEVEL" --list)
+          if [ "$LEVEL" = ci ]; then suites+=$'\n'$(scripts/test --list); fi
           jq -Rnr '"suites=\([inputs | split(" ")[0]])"' <<< "$suites" >> "$GITHUB_OUTPUT"
 
   suite:

@@ -17,4 +17,4 @@ jobs:
   test:
     uses: ./.github/workflows/suites.yml
     with:
-      level: ${{ github.event_name == 'pull_request' && 'all' || 'core' }}
+      level: ${{ github.event_name == 'pull_request' && 'all' || 'ci' }}

@@ -1,12 +1,13 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { createWriteStream, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { createWriteStream, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { program } from 'commander';
 import { checkoutRoot } from '../harness/programs.ts';
 import type { Suite } from '../suites.ts';
 import { bundleOfThisRun } from './bundle.ts';
+import { takeCpuSecondsOfChildren } from './cpu-time.ts';
 import type { Selection } from './select.ts';
 
 /** The content of .reports/SUITE.json. */
@@ -15,6 +16,8 @@ export interface Report {
   /** Whether only some of the tests ran. */
   readonly isPart: boolean;
   readonly seconds: number;
+  /** The time of all its processes and containers. It is measured only on Linux. */
+  readonly cpuSeconds: number | undefined;
   readonly files: readonly { path: string; passed: boolean; seconds: number }[];
 }
 
@@ -52,24 +55,30 @@ export function install(programs: readonly string[]): string | undefined {
 /** Runs a suite, and writes its log and its report. @param isShown whether to print the log too */
 export async function runSuite(suite: Selection, vitestFlags: readonly string[], isShown: boolean): Promise<Report> {
   const details = `${reportsFolder}/${suite.name}.tests.json`;
-  rmSync(details, { force: true });
+  const cpuFile = `${reportsFolder}/${suite.name}.cpu`;
+  for (const file of [details, cpuFile]) rmSync(file, { force: true });
   const [command, ...args] = commandOf(suite, [...vitestFlags, `--outputFile=${details}`]);
   const startedMs = performance.now();
   const bundle = suite.isBundled ? bundleOfThisRun(reportsFolder) : undefined;
-  const env = { ...process.env, ...suite.env, WHERRY_BUNDLE: bundle };
+  const env = { ...process.env, ...suite.env, WHERRY_BUNDLE: bundle, WHERRY_CPU_FILE: resolve(cpuFile) };
+  // Installations and the bundle count for no suite.
+  takeCpuSecondsOfChildren();
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], env, timeout: timeoutMs });
   const stop = (): void => void child.kill();
   process.once('exit', stop);
-  const log = createWriteStream(logOf(suite));
+  // The progress may be read before the stream would have opened the file.
+  const log = createWriteStream('', { fd: openSync(logOf(suite), 'w') });
   for (const output of [child.stdout, child.stderr])
     for (const target of isShown ? [log, process.stdout] : [log]) output.pipe(target, { end: false });
   await once(child, 'close');
+  const cpuSeconds = takeCpuSecondsOfChildren();
   process.off('exit', stop);
   await finished(log.end());
   const report: Report = {
     passed: child.exitCode === 0,
     isPart: suite.only !== undefined || vitestFlags.length > 0,
     seconds: Math.round((performance.now() - startedMs) / 1000),
+    cpuSeconds: cpuSecondsOfSandboxes(cpuFile) ?? cpuSeconds,
     files: ((readJson(details) as VitestReport | undefined)?.testResults ?? []).map((file) => ({
       path: relative('.', file.name),
       passed: file.status === 'passed',
@@ -87,6 +96,12 @@ function commandOf({ name, files, only }: Selection, flags: readonly string[]): 
   if (only) args.push(only);
   args.push(...flags);
   return isRoot ? ['scripts/sandbox', 'vitest', ...args] : ['vitest', ...args];
+}
+
+function cpuSecondsOfSandboxes(file: string): number | undefined {
+  if (!existsSync(file)) return undefined;
+  const lines = readFileSync(file, 'utf8').split('\n');
+  return lines.reduce((sum, line) => sum + Number(line), 0);
 }
 
 function readJson(path: string): unknown {

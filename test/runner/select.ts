@@ -8,10 +8,14 @@ export interface Selection extends Suite {
   readonly only?: string;
 }
 
-const levels = ['core', 'all', 'soak'];
+const levels = ['quick', 'ci', 'all', 'soak'];
 
 export function filesOf({ files }: Suite): string[] {
   return typeof files === 'string' ? find(files) : [files[0]];
+}
+
+export function ofLevel(level: Suite['level']): Suite[] {
+  return suites.filter((suite) => suite.level === level);
 }
 
 export function upTo(level: Suite['level']): Suite[] {
@@ -99,5 +103,15 @@ function dependenciesOf(workspace: string): string[] {
   return own.flatMap((name) => find(name.replace('@wherry', '{apps,packages}')));
 }
 
-const read = (path: string): string => readFileSync(join(checkoutRoot, path), 'utf8');
-const find = (pattern: string): string[] => globSync(pattern, { cwd: checkoutRoot });
+const read = remembered((path) => readFileSync(join(checkoutRoot, path), 'utf8'));
+const find = remembered((pattern) => globSync(pattern, { cwd: checkoutRoot }));
+
+/** Most suites share their patterns and fixtures with others. */
+function remembered<T>(compute: (key: string) => T): (key: string) => T {
+  const results = new Map<string, T>();
+  return (key) => {
+    const result = results.get(key) ?? compute(key);
+    results.set(key, result);
+    return result;
+  };
+}

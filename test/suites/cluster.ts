@@ -16,7 +16,7 @@ const inTab = {
 export const clusterSuites: readonly Suite[] = [
   {
     name: 'up',
-    level: 'core',
+    level: 'quick',
     minutes: 2,
     files: 'test/cluster/up/*.test.ts',
     covers: [daemons, 'apps/wherry', 'deploy/{addons,demo}', 'scripts/{up,install,programs,sandbox}'],
@@ -91,7 +91,7 @@ export const clusterSuites: readonly Suite[] = [
   },
   {
     name: 'dashboard',
-    level: 'core',
+    level: 'ci',
     minutes: 1,
     files: 'test/cluster/dashboard/objects.test.ts',
     covers: ['apps/dashboard'],
@@ -117,7 +117,7 @@ export const clusterSuites: readonly Suite[] = [
   },
   {
     name: 'playground',
-    level: 'core',
+    level: 'ci',
     minutes: 1,
     files: 'test/cluster/dashboard/playground/basics.test.ts',
     covers: ['apps/{playground,dashboard,standalone}'],

@@ -16,7 +16,7 @@ const upgrade = ['apps/wherry/src/{life-cycle/upgrade,config,daemons}', 'apps/{w
 const stories: readonly Suite[] = [
   {
     name: 'join',
-    level: 'core',
+    level: 'ci',
     minutes: 2,
     files: 'test/hosts/join/*.test.ts',
     covers: [
@@ -286,7 +286,7 @@ const stories: readonly Suite[] = [
   },
   {
     name: 'upgrade',
-    level: 'core',
+    level: 'ci',
     minutes: 2,
     files: 'test/hosts/upgrade/one-host.test.ts',
     covers: upgrade,

@@ -7,7 +7,7 @@ const bundle = ['packages/bundle', 'scripts/{bundle,tarball}'];
 export const installSuites: readonly Suite[] = [
   {
     name: 'package',
-    level: 'core',
+    level: 'ci',
     minutes: 3,
     files: ['scripts/package-test'],
     covers: ['apps/{npm-package,standalone}', 'package*.json'],

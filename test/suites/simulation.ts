@@ -15,7 +15,7 @@ export const simulationSuites: readonly Suite[] = [
   },
   {
     name: 'control-plane',
-    level: 'core',
+    level: 'ci',
     minutes: 1,
     files: ['test/sim/control-plane/main.ts', '--seeds=6'],
     covers: [controlPlane, 'packages/scheduling'],

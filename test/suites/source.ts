@@ -4,7 +4,7 @@ import type { Suite } from './suite.ts';
 export const sourceSuites: readonly Suite[] = [
   {
     name: 'check',
-    level: 'core',
+    level: 'ci',
     minutes: 1,
     files: ['scripts/check'],
     covers: ['**'],
@@ -13,7 +13,7 @@ export const sourceSuites: readonly Suite[] = [
   },
   {
     name: 'scripts',
-    level: 'core',
+    level: 'ci',
     minutes: 1,
     files: ['scripts/lint-scripts'],
     covers: ['.github', '.shellcheckrc', 'scripts', 'deploy', 'test/install'],
@@ -22,7 +22,7 @@ export const sourceSuites: readonly Suite[] = [
   },
   {
     name: 'fast',
-    level: 'core',
+    level: 'quick',
     minutes: 1,
     files:
       '{apps/*/{src,page}/**,packages/*/src/**,test/{bench,harness,manual,repository,runner}}/!(*.integration|*.heap).test.ts',
@@ -33,7 +33,7 @@ export const sourceSuites: readonly Suite[] = [
   // Each file has its own process. A snapshot of a shared worker includes what earlier files left, and takes minutes.
   {
     name: 'heap',
-    level: 'core',
+    level: 'ci',
     minutes: 1,
     files: '{apps,packages}/*/src/**/*.heap.test.ts',
     covers: ['apps/apiserver', 'packages/store'],
@@ -42,7 +42,7 @@ export const sourceSuites: readonly Suite[] = [
   // These tests mostly wait, so more of them run at once than there are cores.
   {
     name: 'integration',
-    level: 'core',
+    level: 'quick',
     minutes: 9,
     files: '{{apps/*/src,packages/*/src,test}/**/*.integration,docs/**/*}.test.ts',
     covers: ['**'],

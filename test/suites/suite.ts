@@ -1,8 +1,8 @@
 /** A row of the table. scripts/test, the projects of vitest and the matrices of the workflows come from these. */
 export interface Suite {
   readonly name: string;
-  /** The smallest run with this suite: `scripts/test`, `scripts/test --all` or `scripts/test --soak`. */
-  readonly level: 'core' | 'all' | 'soak';
+  /** The smallest run with this suite: `scripts/test`, `.ci/run`, `scripts/test --all` or `scripts/test --soak`. */
+  readonly level: 'quick' | 'ci' | 'all' | 'soak';
   /** Measured on two cores, beside another suite. */
   readonly minutes: number;
   /** A pattern for the test files, or the path of a program with its arguments. */
@@ -19,6 +19,8 @@ export interface Suite {
   readonly workers?: number | '100%';
   /** No other suite runs at the same time. */
   readonly alone?: true;
+  /** It uses less than half a core on average, so it may run beside the usual number of suites. */
+  readonly mostlyWaits?: true;
   /** A module that runs once before the files. */
   readonly setup?: string;
   readonly env?: Readonly<Record<string, string>>;

@@ -3,15 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openStore, type Store, StorageError, type WatchEvent } from '@wherry/store';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { isSoak } from '../harness/soak.ts';
 
 /**
  * Damages copies of the files of a member that was killed. LevelDB appends to two log files, one of the raft log and
  * one of the state. With a truncated end or a flipped bit the store either refuses to open or has all of its data.
  */
-const soak = process.env['WHERRY_SOAK'] !== undefined;
 /** Number of damaged positions, distributed over the last bytes of each file. */
-const spread = soak ? 400 : 50;
-const tailBytes = soak ? 6000 : 2500;
+const spread = isSoak ? 400 : 50;
+const tailBytes = isSoak ? 6000 : 2500;
 
 describe('the last data that a member has written', () => {
   const folder = mkdtempSync(join(tmpdir(), 'wherry-sim-damage-'));

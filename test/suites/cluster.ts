@@ -11,6 +11,7 @@ const inTab = {
   setup: 'test/cluster/dashboard/playground/setup.ts',
   programs: [...inBrowser.programs, 'python3'],
 } as const;
+const inFirefox = { ...inTab, programs: ['python3', 'firefox:firefox-esr'], env: { WHERRY_BROWSER: 'firefox' } };
 
 /** The suites of test/cluster. */
 export const clusterSuites: readonly Suite[] = [
@@ -67,7 +68,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'restarts',
     level: 'all',
-    minutes: 8,
+    minutes: 7,
     files: 'test/cluster/restarts/*.test.ts',
     covers: ['apps/wherry/src/{daemons,life-cycle}', 'scripts/down', 'packages/daemon'],
   },
@@ -110,7 +111,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'dashboard-real',
     level: 'all',
-    minutes: 6,
+    minutes: 3,
     files: 'test/cluster/dashboard/real-cluster.test.ts',
     covers: ['apps/dashboard'],
     ...inBrowser,
@@ -126,7 +127,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'playground-views',
     level: 'all',
-    minutes: 5,
+    minutes: 4,
     files: 'test/cluster/dashboard/playground/!(basics).test.ts',
     covers: ['apps/{playground,dashboard,standalone}'],
     ...inTab,
@@ -134,12 +135,18 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'playground-firefox',
     level: 'all',
-    minutes: 6,
-    files: 'test/cluster/dashboard/playground/*.test.ts',
+    minutes: 1,
+    files: 'test/cluster/dashboard/playground/basics.test.ts',
     covers: ['apps/playground'],
-    ...inTab,
-    programs: ['python3', 'firefox:firefox-esr'],
-    env: { WHERRY_BROWSER: 'firefox' },
+    ...inFirefox,
+  },
+  {
+    name: 'firefox-views',
+    level: 'soak',
+    minutes: 5,
+    files: 'test/cluster/dashboard/playground/!(basics).test.ts',
+    covers: [],
+    ...inFirefox,
   },
   {
     name: 'site',
@@ -170,7 +177,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'why-workloads',
     level: 'all',
-    minutes: 8,
+    minutes: 3,
     files: 'test/cluster/why/!(*.integration).test.ts',
     covers: ['packages/diagnosis'],
     withoutRoot: true,
@@ -196,7 +203,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'rehearse',
     level: 'all',
-    minutes: 10,
+    minutes: 7,
     files: 'test/cluster/rehearse/!(*.integration).test.ts',
     covers: [
       '{apps/standalone/src,apps/wherry/src/commands}/rehearse',
@@ -209,7 +216,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'rehearse-real',
     level: 'all',
-    minutes: 25,
+    minutes: 13,
     files: 'test/cluster/rehearse/real/*.test.ts',
     covers: ['apps/standalone/src/rehearse', 'test/cluster/rehearse/truth'],
   },

@@ -41,14 +41,14 @@ const stories: readonly Suite[] = [
   {
     name: 'five-hosts',
     level: 'all',
-    minutes: 14,
+    minutes: 13,
     files: 'test/hosts/five-hosts/*.test.ts',
     covers: [daemons, 'apps/wherry'],
   },
   {
     name: 'power-cuts',
     level: 'all',
-    minutes: 17,
+    minutes: 10,
     files: 'test/hosts/power-cuts/*.test.ts',
     covers: ['deploy/{systemd,addons}', 'packages/client/src/kubeconfig', 'apps/wherry/src/{daemons,add-ons}'],
   },
@@ -148,7 +148,7 @@ const stories: readonly Suite[] = [
   {
     name: 'volume-moves',
     level: 'all',
-    minutes: 8,
+    minutes: 7,
     files: 'test/hosts/moves/{moves,database}.test.ts',
     covers: volumeMoves,
     programs: ['postgres', 'getfattr:attr'],
@@ -172,7 +172,7 @@ const stories: readonly Suite[] = [
   {
     name: 'volume-move-crashes',
     level: 'all',
-    minutes: 10,
+    minutes: 7,
     files: 'test/hosts/moves/crashes.test.ts',
     covers: volumeMoves,
     programs: ['getfattr:attr'],
@@ -180,7 +180,7 @@ const stories: readonly Suite[] = [
   {
     name: 'volume-move-many-files',
     level: 'all',
-    minutes: 15,
+    minutes: 3,
     files: 'test/hosts/moves/many-files.test.ts',
     covers: volumeMoves,
     programs: ['getfattr:attr'],
@@ -308,16 +308,24 @@ const stories: readonly Suite[] = [
     covers: ['apps/wherry/src/{config,host}'],
     ...fromRelease('f5e77c22'),
   },
-  ...releasedCommits.slice(0, -1).map(
-    (commit): Suite => ({
+  ...releasedCommits.slice(0, -1).flatMap((commit): Suite[] => [
+    {
       name: `upgrade-${commit}`,
       level: 'all',
-      minutes: 5,
-      files: 'test/hosts/upgrade/*.test.ts',
+      minutes: 2,
+      files: 'test/hosts/upgrade/one-host.test.ts',
       covers: upgrade,
       ...fromRelease(commit),
-    }),
-  ),
+    },
+    {
+      name: `upgrade-hosts-${commit}`,
+      level: 'soak',
+      minutes: 6,
+      files: 'test/hosts/upgrade/several-hosts.test.ts',
+      covers: [],
+      ...fromRelease(commit),
+    },
+  ]),
 ];
 
 /** The suites of test/hosts. */

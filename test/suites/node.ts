@@ -32,7 +32,7 @@ export const nodeSuites: readonly Suite[] = [
   {
     name: 'runtimes',
     level: 'all',
-    minutes: 5,
+    minutes: 4,
     files: 'test/node/runtimes/{contract,cri-messages,containerd-node}.test.ts',
     covers: ['apps/kubelet/src/{runtime,images}', 'packages/cri'],
     programs: [...containerd, 'cri-api.proto', 'runc', 'openssl'],
@@ -57,7 +57,7 @@ export const nodeSuites: readonly Suite[] = [
   {
     name: 'csi-crashes',
     level: 'all',
-    minutes: 5,
+    minutes: 3,
     files: 'test/node/plugins/csi-crashes.test.ts',
     covers: ['apps/kubelet/src/volumes/csi'],
     isBundled: true,

@@ -24,7 +24,7 @@ export const simulationSuites: readonly Suite[] = [
   {
     name: 'control-plane-seeds',
     level: 'all',
-    minutes: 5,
+    minutes: 4,
     files: 'test/sim/control-plane/*.test.ts',
     covers: [controlPlane, 'packages/scheduling'],
     withoutRoot: true,
@@ -57,7 +57,7 @@ export const simulationSuites: readonly Suite[] = [
   {
     name: 'store',
     level: 'all',
-    minutes: 7,
+    minutes: 6,
     files: 'test/store/*.test.ts',
     covers: [store, 'apps/apiserver/src/{storage,cache}', 'packages/client'],
   },

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { isSoak } from '../../harness/soak.ts';
 import { builtInCases } from './built-in-cases.ts';
 import { extensionCases } from './extension-cases.ts';
 import { MeasuredApiserver } from './measured-apiserver.ts';
 import { Scene, times } from './scene.ts';
 
-const isSoak = process.env['WHERRY_SOAK'] !== undefined;
 const cases = [...builtInCases, ...extensionCases];
 const maxWaitMs = 1_000;
 const maxErrorBytes = 256 * 1024;

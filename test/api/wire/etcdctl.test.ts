@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { kubeRequestCases } from '@wherry/store/etcd-contract';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 import { clientOf, etcdctl, makePki, type Pki, type Side, startOurs, startTheirs, untilReady } from './etcd-sides.ts';
 import { etcdctlScenarios } from './etcdctl-lines.ts';
@@ -67,7 +68,7 @@ describe('etcdctl with Wherry’s etcd API', () => {
   });
 
   // Puts load on the machine for a minute.
-  test.runIf(process.env['WHERRY_SOAK'] !== undefined)('runs its performance check', async () => {
+  test.runIf(isSoak)('runs its performance check', async () => {
     const { out } = await new EtcdctlSide(ours(), pki, dir).run('check perf --load=s --auto-compact');
     expect(out).toMatch(/Throughput is \d+ writes\/s/);
     expect(out).toMatch(/Slowest request took/);

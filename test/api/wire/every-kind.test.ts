@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { oldAndNew } from '../../harness/programs.ts';
 import { start } from '../../harness/run.ts';
+import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 import { readCorpus, type Manifest } from './corpus.ts';
@@ -45,7 +46,7 @@ test('the corpus contains all kinds that can be created', async () => {
 });
 
 // Outside the soak, corpus.test.ts covers each kind with the old kubectl.
-describe.each(process.env['WHERRY_SOAK'] ? oldAndNew : oldAndNew.slice(1))('$name', ({ name: client, path }) => {
+describe.each(isSoak ? oldAndNew : oldAndNew.slice(1))('$name', ({ name: client, path }) => {
   test.each([...kinds.keys()])('%s', async (id) => {
     const { metadata, ...rest } = kinds.get(id)! as Manifest & { metadata: { namespace?: string } };
     const name = `every-${metadata.name}`;

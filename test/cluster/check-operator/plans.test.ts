@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { checkOperator, type CheckOperatorOptions } from '@wherry/standalone';
 import { checkoutRoot } from '../../harness/programs.ts';
+import { isSoak } from '../../harness/soak.ts';
 import { operator, quick } from './subjects.ts';
 
-const isSoak = process.env['WHERRY_SOAK'] !== undefined;
 const repeat = isSoak ? 20 : 1;
 const receipt = 'Secret default/receipt-*';
 

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Frame, Locator, Page } from 'playwright-core';
 import { expect } from 'vitest';
+import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 import { show, type Shell } from './play.ts';
 
@@ -9,6 +10,11 @@ const folder = new URL('../../../apps/dashboard/page/tour/exercises/', import.me
 export const exerciseTitles: readonly string[] = readdirSync(folder).flatMap(
   (name) => /^title: (.*)$/m.exec(readFileSync(new URL(name, folder), 'utf8'))?.[1] ?? [],
 );
+
+/** lessons.test.ts solves all exercises. Real nodes and the playground repeat these. */
+export const repeatedExercises: readonly string[] = isSoak
+  ? exerciseTitles
+  : ['A program ends again and again', 'A pod waits for its disk', 'A connection times out'];
 
 export async function takeTour(page: Page): Promise<string[]> {
   await show(page, '/tour');

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { down, get, up } from '../../harness/hosts/one-host.ts';
 import { kubectl } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
-import { exerciseTitles, solveExercise, takeTour } from './lessons.ts';
+import { repeatedExercises, solveExercise, takeTour } from './lessons.ts';
 import { type DashboardProcess, openPage, runDashboard, startBrowser } from '../../harness/open-page.ts';
 import { shellFor } from './play.ts';
 
@@ -39,7 +39,7 @@ test('the tour shows the messages up to those of kube-proxy', async () => {
   );
 });
 
-test.for(exerciseTitles)('the solution of "%s" repairs the fault', async (title) => {
+test.for(repeatedExercises)('the solution of "%s" repairs the fault', async (title) => {
   await removeLessons();
   await solveExercise(await open('/exercises'), title, shellFor(kubeconfig));
 });

@@ -3,10 +3,12 @@ import type { RehearsalReport } from '@wherry/rehearsal/report';
 import { slow } from '@wherry/standalone';
 import { expect, test, vi } from 'vitest';
 import { rehearse } from '../../../apps/standalone/src/rehearse/rehearse.ts';
+import { isSoak } from '../../harness/soak.ts';
 import { waitMs } from '../../harness/wait.ts';
 import { deployment, object, service, withSecret } from './parts.ts';
 import { loss, startSource } from './source-cluster.ts';
 
+const podCount = isSoak ? 10_000 : 1_000;
 const failure = (text: string) => ({ code: 1, out: '', err: expect.stringContaining(text) });
 
 test('wrong arguments and refused manifests get one clear message', async () => {
@@ -76,12 +78,12 @@ test('a cluster that goes away after the copy is not missed', async () => {
   expect(report.scenarios[0]!.forecasts).toMatchObject([{ verdict: 'away' }]);
 });
 
-test('a cluster with 10,000 pods is rehearsed', { timeout: 1_800_000 }, async () => {
+test(`a cluster with ${podCount} pods is rehearsed`, { timeout: 1_800_000 }, async () => {
   const { wherry, cluster } = await startSource([], {
     realistic: false,
     nodes: { count: 99, namePrefix: 'big-', lostAfterMs: 3_600_000 },
   });
-  for (let index = 0; index < 100; index++) {
+  for (let index = 0; index < podCount / 100; index++) {
     await cluster.apply([deployment(`app-${index}`, { spec: { replicas: 100 } }), service(`app-${index}`)]);
     await cluster.clock.advance(0);
   }
@@ -89,7 +91,7 @@ test('a cluster with 10,000 pods is rehearsed', { timeout: 1_800_000 }, async ()
   const { code, out, err } = await wherry('rehearse', 'lose', 'big-0', '-o', 'json', '--timeout=20m');
   expect([code, err]).toEqual([0, '']);
   const { copied, scenarios, gaps } = JSON.parse(out) as RehearsalReport;
-  expect([copied, gaps]).toEqual([{ nodes: 100, pods: 10_000 }, []]);
+  expect([copied, gaps]).toEqual([{ nodes: 100, pods: podCount }, []]);
   const hit = scenarios[0]!.forecasts.filter(({ verdict, recovers }) => verdict === 'degraded' && recovers);
   expect(hit).toHaveLength(2 * new Set(items.map(({ metadata }) => metadata.labels?.app)).size);
 });

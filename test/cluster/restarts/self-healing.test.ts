@@ -6,6 +6,7 @@ import { type DaemonName, daemonNames, get, killDaemon, pidOf, up } from '../../
 import { eventually } from '../../harness/wait.ts';
 import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
 import { supervisorManager } from '../../../apps/wherry/src/daemons/managers/supervisor-manager.ts';
+import { isSoak } from '../../harness/soak.ts';
 
 const docker = new Docker();
 
@@ -96,7 +97,10 @@ describe('self-healing', () => {
     await up('--no-demo');
   });
 
-  describe.each([...daemonNames.map((name) => [name]), [...daemonNames]])('after kill -9 of %s %s', (...names) => {
+  // Only the loss of the apiserver also makes the other daemons reconnect.
+  const killedAlone: readonly DaemonName[] = isSoak ? daemonNames : ['apiserver'];
+
+  describe.each([...killedAlone.map((name) => [name]), [...daemonNames]])('after kill -9 of %s %s', (...names) => {
     test('restarts no pod, loses no object and continues to work', async () => {
       await ok(kubectl, ['rollout', 'status', 'deployment/demo', '--timeout=60s']);
       const before = identity(await pods());

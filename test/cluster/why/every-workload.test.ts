@@ -1,8 +1,9 @@
-// Runs the repair of each fault of a pod on each kind of workload.
+// Runs the repair of each fault of a pod on two kinds of workloads, and in the soak on each kind.
 // Afterwards, a pod must be ready and no finding be left.
 import type { Pod } from '@wherry/api';
 import { isPodReady } from '@wherry/api/pod-logic';
 import { describe, expect, test } from 'vitest';
+import { isSoak } from '../../harness/soak.ts';
 import { workload } from './objects.ts';
 import { podFaults, type PodFault } from './repairs/pod-faults.ts';
 import { findRepair, problemsOf, runRepair } from './repairs/run-repair.ts';
@@ -21,8 +22,16 @@ const kinds = [
 
 const faults = Object.entries<PodFault>(podFaults);
 
+/** The faults take the kinds in turn, so that each kind gets faults from all parts of the table. */
+function kindsFor(fault: string, except: RegExp | undefined): string[] {
+  const possible = kinds.filter((kind) => !except?.test(kind));
+  if (isSoak) return possible;
+  const turn = Object.keys(podFaults).indexOf(fault);
+  return [turn, turn + Math.floor(possible.length / 2)].map((index) => possible[index % possible.length]!);
+}
+
 describe.for(faults)('%s', ([name, { before = [], edit = '', except, options, ...parts }]) => {
-  test.for(kinds.filter((kind) => !except?.test(kind)))('is repaired in a %s', async (kind) => {
+  test.for(kindsFor(name, except))('is repaired in a %s', async (kind) => {
     await using cluster = await startSimulated('10s', options);
     const { commands } = cluster;
     await cluster.prepare([...before, workload(kind, 'web', parts)]);

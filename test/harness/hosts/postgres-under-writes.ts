@@ -7,10 +7,11 @@ import { loadPostgresImage, postgresManifest } from './postgres.ts';
 
 const start = `test -d $PGDATA || { initdb --no-sync --data-checksums; echo 'host all all all trust' >> $PGDATA/pg_hba.conf; }
 exec postgres -k '' -h '*' -c max_wal_size=128MB -c autovacuum=off`;
-const fill = `create table orders (id int primary key);
-create table words as select id, repeat(md5(id::text), 60) word from generate_series(1, 525000) id`;
+const rowsPerGiB = 525_000;
+const fill = (rows: number) => `create table orders (id int primary key);
+create table words as select id, repeat(md5(id::text), 60) word from generate_series(1, ${rows}) id`;
 
-/** A StatefulSet with PostgreSQL and 1 GiB of rows on a worker. Its client is on the control plane. */
+/** A StatefulSet with PostgreSQL on a worker. Its client is on the control plane. */
 export class Database {
   /** The rows of the table `orders` whose insertion has succeeded. */
   readonly acknowledged: string[] = [];
@@ -26,7 +27,8 @@ export class Database {
     ];
   }
 
-  static async start(cluster: Cluster): Promise<Database> {
+  /** Starts the server, and fills the table `words` to this size. */
+  static async start(cluster: Cluster, sizeGiB = 1): Promise<Database> {
     const plane = cluster.first;
     await Promise.all(cluster.workers.map(loadPostgresImage));
     await plane.kubectl(['cordon', plane.name]);
@@ -37,7 +39,7 @@ export class Database {
     const service = 'create service clusterip db --tcp=5432 -o jsonpath={.spec.clusterIP}';
     const database = new Database(cluster, await plane.kubectl(service.split(' ')));
     await eventually(() => database.sql('select 1'));
-    await database.sql(fill);
+    await database.sql(fill(Math.ceil(sizeGiB * rowsPerGiB)));
     return database;
   }
 

@@ -6,6 +6,7 @@ import { type Cluster, sharedCluster } from '../../harness/hosts/cluster.ts';
 import { controlPort, type Peer, peerImage, peerPod } from '../../harness/hosts/peers.ts';
 import { Space } from '../../harness/hosts/space.ts';
 import { nodes, type Pod, pods, readyCondition } from '@wherry/api';
+import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 
 /** One pod on every node of a cluster with VXLAN. */
@@ -129,7 +130,7 @@ test('image load transfers an image from one host to two others, which run it', 
   const { first, workers, hosts } = cluster;
   const docker = (...args: string[]): Promise<string> => first.ok(['docker', ...args]);
   const layer = join(hosts.folder, 'layer');
-  const megabytes = process.env['WHERRY_SOAK'] === undefined ? 30 : 200;
+  const megabytes = isSoak ? 200 : 30;
   writeFileSync(layer, '');
   for (let i = 0; i < megabytes; i++) appendFileSync(layer, randomBytes(1_000_000));
   const container = (await docker('create', peerImage)).trim();

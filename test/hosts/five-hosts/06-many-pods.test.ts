@@ -4,10 +4,11 @@ import { type Cluster, sharedCluster } from '../../harness/hosts/cluster.ts';
 import { peerImage } from '../../harness/hosts/peers.ts';
 import { Space } from '../../harness/hosts/space.ts';
 import { tracesOf } from '../../harness/hosts/traces.ts';
+import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 
 /** Creates and deletes many pods at the same time. */
-const count = 100;
+const count = isSoak ? 100 : 30;
 const patienceMs = 240_000;
 
 let cluster: Cluster;

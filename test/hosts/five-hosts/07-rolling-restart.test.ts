@@ -6,12 +6,13 @@ import type { Host } from '../../harness/hosts/host.ts';
 import { HttpLoad, WriteLoad } from '../../harness/hosts/load.ts';
 import { identities, serve } from '../../harness/hosts/served.ts';
 import { Space } from '../../harness/hosts/space.ts';
+import { isSoak } from '../../harness/soak.ts';
 
 /**
  * With WHERRY_SOAK=1, daemons are restarted one by one. Otherwise, all daemons of a host are restarted at the same
  * time.
  */
-const oneByOne = process.env['WHERRY_SOAK'] === '1';
+const oneByOne = isSoak;
 const replicas = 4;
 
 let cluster: Cluster;

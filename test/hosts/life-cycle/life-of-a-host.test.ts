@@ -11,6 +11,7 @@ import { type JoinLines, joinLines } from '../../harness/hosts/join-lines.ts';
 import { Space } from '../../harness/hosts/space.ts';
 import { type Traces, tracesOf } from '../../harness/hosts/traces.ts';
 import { expectQuietJournals } from '../../harness/hosts/journals.ts';
+import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 
 /** A cluster on hosts of its own, which join and leave it. */
@@ -173,7 +174,7 @@ describe('after a crash', () => {
     await begun.exited;
   }
 
-  test.each(['certificates and kubeconfigs', 'apiserver', 'kubelet'])(
+  test.each(isSoak ? ['certificates and kubeconfigs', 'apiserver', 'kubelet'] : ['apiserver'])(
     'a join of a control plane that was killed after %s can be repeated, and reset removes everything',
     async (step) => {
       await killedAfter(third!, lines.controlPlane, step);

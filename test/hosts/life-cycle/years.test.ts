@@ -10,6 +10,7 @@ import { allIsWell, createDatabase, databaseContainers, readDatabase } from '../
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { joinLines } from '../../harness/hosts/join-lines.ts';
+import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 
 /**
@@ -17,7 +18,7 @@ import { eventually } from '../../harness/wait.ts';
  * the pods keep the real time. This is the story of the supervisor, because the timers of systemd would not follow that clock.
  */
 const dayMs = 86_400_000;
-const years = process.env['WHERRY_SOAK'] ? 3 : 0.9;
+const years = isSoak ? 3 : 0.9;
 let hosts: Hosts;
 let [first, second, worker]: Host[] = [];
 let aheadMs = 0;

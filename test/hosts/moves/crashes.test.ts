@@ -5,6 +5,7 @@ import { makeClusterWithOwnDisks } from '../../harness/hosts/own-disks.ts';
 import { healthy, pidOf, type Daemon } from '../../harness/hosts/daemons.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { startHosts } from '../../harness/hosts/hosts.ts';
+import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 import { points, runUntil } from './gate.ts';
 import { Writer } from './writer.ts';
@@ -30,10 +31,12 @@ async function kill(daemon: Daemon): Promise<void> {
 const failures: Record<string, { cause(runs: Run[]): unknown; repair?(): Promise<unknown> }> = {
   'kill -9 of the command': { cause: (runs) => runs.map(({ child }) => child.kill('SIGKILL')) },
   "kill -9 of the source's kubelet": { cause: () => kill({ host: from, name: 'kubelet' }) },
-  "kill -9 of the target's kubelet": { cause: () => kill({ host: to, name: 'kubelet' }) },
   'kill -9 of the apiserver': { cause: () => kill({ host: cluster.first, name: 'apiserver' }) },
-  'a power cut of the source': { cause: () => from.powerOff(), repair: () => from.reboot() },
   'a power cut of the target': { cause: () => to.powerOff(), repair: () => to.reboot() },
+  ...(isSoak && {
+    "kill -9 of the target's kubelet": { cause: () => kill({ host: to, name: 'kubelet' }) },
+    'a power cut of the source': { cause: () => from.powerOff(), repair: () => from.reboot() },
+  }),
 };
 
 beforeAll(async () => {

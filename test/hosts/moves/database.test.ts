@@ -2,12 +2,15 @@ import { expect, test } from 'vitest';
 import { startHosts } from '../../harness/hosts/hosts.ts';
 import { makeClusterWithOwnDisks } from '../../harness/hosts/own-disks.ts';
 import { Database } from '../../harness/hosts/postgres-under-writes.ts';
+import { isSoak } from '../../harness/soak.ts';
 
-test('PostgreSQL with 1 GiB leaves a drained node under constant writes, with each acknowledged row', async () => {
+const sizeGiB = isSoak ? 1 : 0.1;
+
+test(`PostgreSQL with ${sizeGiB} GiB leaves a drained node under constant writes, with each acknowledged row`, async () => {
   await using hosts = await startHosts(3);
   await using cluster = await makeClusterWithOwnDisks(hosts);
-  const database = await Database.start(cluster);
-  expect(Number(await database.sql("select pg_table_size('words')"))).toBeGreaterThan(2 ** 30);
+  const database = await Database.start(cluster, sizeGiB);
+  expect(Number(await database.sql("select pg_table_size('words')"))).toBeGreaterThan(sizeGiB * 2 ** 30);
   const digest = () => database.sql('select count(*), sum(hashtext(word)) from words');
   const before = { node: await database.node(), digest: await digest() };
 

@@ -3,10 +3,13 @@ import { expect, test } from 'vitest';
 import type { Host } from '../../harness/hosts/host.ts';
 import { startHosts } from '../../harness/hosts/hosts.ts';
 import { makeClusterWithOwnDisks } from '../../harness/hosts/own-disks.ts';
+import { isSoak } from '../../harness/soak.ts';
 import { Writer } from './writer.ts';
 
 const patience = { timeoutMs: 1_200_000 };
-const fill = 'for n in $(seq 1000); do mkdir -p many/$n; seq -f "$n %g" 1000 | split -l 1 -a 3 - many/$n/; done';
+/** Only the full size shows memory that grows with the number of files. */
+const fileCount = isSoak ? 1_000_000 : 50_000;
+const fill = `for n in $(seq ${fileCount / 1_000}); do mkdir -p many/$n; seq -f "$n %g" 1000 | split -l 1 -a 3 - many/$n/; done`;
 const checksum = 'find many -type f | wc -l; tar --sort=name -c many | sha256sum';
 
 async function peakOfKubeletMiB(host: Host): Promise<number> {
@@ -14,7 +17,7 @@ async function peakOfKubeletMiB(host: Host): Promise<number> {
   return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) / 1024;
 }
 
-test('a million small files move without filling the memory of the kubelets, and can be pruned', async () => {
+test(`${fileCount} small files move without filling the memory of the kubelets, and can be pruned`, async () => {
   await using hosts = await startHosts(3);
   await using cluster = await makeClusterWithOwnDisks(hosts);
   const [source, target] = cluster.workers as [Host, Host];
@@ -22,7 +25,7 @@ test('a million small files move without filling the memory of the kubelets, and
   const sh = (host: Host, script: string) => host.ok(['sh', '-ec', `cd ${mail.path}; ${script}`], patience);
   const peaksBefore = await Promise.all(cluster.workers.map(peakOfKubeletMiB));
   const expected = await sh(source, `${fill}; ${checksum}`);
-  expect(expected).toMatch(/^1000000\n/);
+  expect(expected.split('\n')[0]).toBe(String(fileCount));
 
   const { stdout, stderr } = await cluster.first.wherry(mail.moveTo(target), patience);
   const peaks = await Promise.all(cluster.workers.map(peakOfKubeletMiB));

@@ -11,6 +11,7 @@ import { joinHost } from '../../harness/hosts/join-lines.ts';
 import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { Probe } from '../../harness/hosts/load.ts';
 import { controlPort, type Peer, peerSpec } from '../../harness/hosts/peers.ts';
+import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 
 /** Three control planes and a worker with the default settings. Each host has a pod of the Service `web`. */
@@ -18,6 +19,8 @@ const namespace = 'default';
 const labels = { app: 'web' };
 /** With one of two endpoints lost, this many answers in a row are no coincidence. */
 const steadyAnswers = 15;
+/** host1 has created the cluster, and host4 is the worker. */
+const lostHosts = isSoak ? ['host1', 'host2', 'host3', 'host4'] : ['host1', 'host4'];
 let hosts: Hosts;
 let cluster: Cluster;
 let planes: Host[];
@@ -48,7 +51,7 @@ afterAll(async () => {
   await hosts?.[Symbol.asyncDispose]();
 });
 
-test.each(['host1', 'host2', 'host3', 'host4'])('the cluster goes on while %s has no power', async (name) => {
+test.each(lostHosts)('the cluster goes on while %s has no power', async (name) => {
   const lost = cluster.host(name);
   const pod = await podOn(lost === worker ? planes[0]! : worker);
   const outside = await cluster.agent(hosts.outside);
@@ -112,7 +115,8 @@ test('a worker that has missed the replacement finds the cluster at the announce
   await allIsWell([worker]);
 });
 
-test('a rotation of the keys runs to its end', async () => {
+// Outside the soak, the suite keys-hosts covers the rotation.
+test.runIf(isSoak)('a rotation of the keys runs to its end', async () => {
   const pod = await podOn(worker);
   const livez = ['curl', '-sfk', '--max-time', '2', `https://${apiAddress()}:6443/livez`];
   const startMs = performance.now();

@@ -3,6 +3,7 @@ import { GrpcError } from '@wherry/grpc';
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../harness/node/cluster.ts';
 import { target } from '../../harness/node/suite.ts';
+import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 import { mebibyte, mounted, type Storage, useStorage, withClaim } from './csi/storage.ts';
 
@@ -19,7 +20,9 @@ const steps = [
   'ControllerUnpublishVolume',
 ];
 const victims: Victim[] = ['kubelet', 'driver', 'controller-manager'];
-const cases = victims.flatMap((victim) => (['before', 'after'] as const).map((moment) => [victim, moment] as const));
+// A crash after a step is the harder case, because the step has taken effect and its answer is lost.
+const moments: Moment[] = isSoak ? ['before', 'after'] : ['after'];
+const cases = victims.flatMap((victim) => moments.map((moment) => [victim, moment] as const));
 
 const current = useStorage(target, { nodeCount: 2 });
 

@@ -6,6 +6,7 @@ import { pods, type Container, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { type KubeletNode, startKubeletNode } from '../../harness/node/kubelet-fixture.ts';
 import { programPath } from '../../harness/programs.ts';
+import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 import { deletePods, isRunning } from './support.ts';
 
@@ -174,7 +175,7 @@ describe.each(['containerd-1.7', 'containerd-2.1'] as const)('a node with %s', (
 
   test('many pods that are created and deleted at once leave nothing behind', async () => {
     await deletePods(node);
-    const count = name === 'containerd-2.1' ? 100 : 20;
+    const count = isSoak && name === 'containerd-2.1' ? 100 : 20;
     await Promise.all(Array.from({ length: count }, (_, index) => node.create(`many-${index}`, {})));
     // The deletion begins while some pods run and others still start.
     const running = async () => (await node.client.resource(pods).list()).items.filter(isRunning).length;

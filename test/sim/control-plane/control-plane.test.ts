@@ -3,14 +3,16 @@ import { expect, test } from 'vitest';
 import { runProgram } from '@wherry/basics';
 import { checkoutRoot } from '../../harness/programs.ts';
 import { applyEdit } from '../mutations/mutation.ts';
+import { isSoak } from '../../harness/soak.ts';
 import { mutations } from './mutations.ts';
 import { describeFailure, shrink } from './shrink.ts';
 import { createSimulator } from './simulator.ts';
 
 const seeds = 20;
+const repeatedSeeds = isSoak ? seeds : 5;
 const timeoutMs = 900_000;
 
-test(`${seeds} seeds pass, with the same hashes in another process and in another order`, {
+test(`${seeds} seeds pass, and ${repeatedSeeds} have the same hashes in another process and in another order`, {
   timeout: timeoutMs,
 }, async () => {
   const simulate = await createSimulator();
@@ -20,10 +22,9 @@ test(`${seeds} seeds pass, with the same hashes in another process and in anothe
     if (outcome.failure) expect.fail(describeFailure(await shrink(simulate, outcome)));
     lines.unshift(`seed ${seed}: ${outcome.hash}`);
   }
-  const other = await runProgram(process.execPath, [`${import.meta.dirname}/main.ts`, `--seeds=${seeds}`, '--hashes'], {
-    timeoutMs,
-  });
-  expect(other.split('\n').slice(0, seeds)).toEqual(lines);
+  const args = [`${import.meta.dirname}/main.ts`, `--seeds=${repeatedSeeds}`, '--hashes'];
+  const other = await runProgram(process.execPath, args, { timeoutMs });
+  expect(other.split('\n').slice(0, repeatedSeeds)).toEqual(lines.slice(0, repeatedSeeds));
   expect(new Set(lines.map((line) => line.split(': ')[1])).size).toBe(seeds);
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exerciseTitles, followTour, solveExercise } from '../lessons.ts';
+import { followTour, repeatedExercises, solveExercise } from '../lessons.ts';
 import { openTab } from './tab.ts';
 
 test('the first way in is the tour', async () => {
@@ -8,7 +8,7 @@ test('the first way in is the tour', async () => {
   expect(await followTour(await tab.dashboard())).toContain('The pod is ready');
 });
 
-test.for(exerciseTitles)('the terminal solves "%s"', async (title) => {
+test.for(repeatedExercises)('the terminal solves "%s"', async (title) => {
   const tab = await openTab('');
   await tab.click('Solve an exercise');
   await solveExercise(await tab.dashboard(), title, tab.run);

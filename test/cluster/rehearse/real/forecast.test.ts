@@ -14,6 +14,7 @@ import { namespace } from '../truth/manifests.ts';
 import { isServing, Observer, type Truth } from '../truth/observer.ts';
 import { placeWorkloads } from '../truth/placement.ts';
 import { workloadsOn } from '../truth/workloads.ts';
+import { isSoak } from '../../../harness/soak.ts';
 import {
   auditedKubeconfig,
   auditedRequests,
@@ -30,6 +31,9 @@ import {
 
 const reports = join(checkoutRoot, '.reports/rehearse-real');
 const comparisons: Comparison[] = [];
+// The drain of real-3 meets a budget and a local volume. Its loss waits for a toleration of five minutes.
+const drainedNodes = isSoak ? nodeNames : ['real-3'];
+const lostWorkers = isSoak ? workers : ['real-2'];
 let client: RestClient;
 
 beforeAll(async () => {
@@ -53,7 +57,7 @@ afterAll(async () => {
   await removeCluster();
 });
 
-test.for(nodeNames)('the drain of %s goes as forecast', async (node) => {
+test.for(drainedNodes)('the drain of %s goes as forecast', async (node) => {
   const scenario = await forecast('drain', node);
   await using observer = await Observer.start(client, Date.now);
   const drain = start(kubectl, ['drain', node, '--ignore-daemonsets', '--delete-emptydir-data', '--force']);
@@ -70,7 +74,7 @@ test.for(nodeNames)('the drain of %s goes as forecast', async (node) => {
   expect(drain.child.exitCode, drain.output()).toBe(truth.blockers.length === 0 ? 0 : null);
 });
 
-test.for(workers)('the loss of the worker %s goes as forecast', async (node) => {
+test.for(lostWorkers)('the loss of the worker %s goes as forecast', async (node) => {
   const scenario = await forecast('lose', node);
   await using observer = await Observer.start(client, Date.now);
   await lose(node, observer);

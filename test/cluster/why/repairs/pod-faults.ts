@@ -1,4 +1,4 @@
-// Faults of a pod template. Each is repaired in every kind of workload.
+// Faults of a pod template. The soak repairs each in every kind of workload.
 import {
   claim,
   container,

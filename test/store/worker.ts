@@ -1,15 +1,14 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { ensureLeafCertificate, type KeyPair } from '@wherry/pki';
 import { requireHostRuntime } from '../../apps/wherry/src/runtimes/open-runtime.ts';
 import { buildDemoImage } from '../../apps/wherry/src/add-ons/images/demo.ts';
 import { writeKubeconfig } from '../harness/control-plane/write-kubeconfig.ts';
 import { Daemon } from '../harness/daemon.ts';
 import { Host } from '../harness/hosts/host.ts';
+import { mainFileOf } from '../harness/programs.ts';
 import type { StoreCluster } from '../harness/store/store-cluster.ts';
 
-const apps = fileURLToPath(new URL('../../apps/', import.meta.url));
 const podCidr = '10.244.0.0/16';
 const nodeName = 'worker';
 
@@ -96,7 +95,7 @@ export class Worker implements AsyncDisposable {
   }
 
   #daemon(name: string, app: string, flags: string[]): void {
-    const command = [...this.#host.enter, process.execPath, join(apps, app, 'src/main.ts'), ...flags];
+    const command = [...this.#host.enter, process.execPath, mainFileOf(app), ...flags];
     this.daemons.set(name, new Daemon(join(this.#folder, `${name}.log`), command));
   }
 

@@ -32,6 +32,7 @@ export const clusterSuites: readonly Suite[] = [
     covers: [daemons, 'packages/kubectl'],
     setup: 'test/cluster/conformance/isolation.ts',
     programs: kubectls,
+    isBundled: true,
   },
   {
     name: 'conformance-containerd',
@@ -41,6 +42,7 @@ export const clusterSuites: readonly Suite[] = [
     covers: ['apps/kubelet/src/runtime/cri'],
     ...oneHost,
     ...onRuntime('containerd-2.1'),
+    isBundled: true,
   },
   {
     name: 'add-ons',
@@ -89,6 +91,7 @@ export const clusterSuites: readonly Suite[] = [
     covers: ['apps/standalone/src/{programs,network}', 'packages/shell'],
     ...oneHost,
     programs: ['busybox'],
+    isBundled: true,
   },
   {
     name: 'dashboard',
@@ -165,6 +168,7 @@ export const clusterSuites: readonly Suite[] = [
     covers: ['packages/{diagnosis,scheduling}', 'packages/api-commands', 'apps/standalone'],
     ...oneHost,
     programs: ['helm'],
+    isBundled: true,
   },
   {
     name: 'why-collected',
@@ -219,6 +223,7 @@ export const clusterSuites: readonly Suite[] = [
     minutes: 13,
     files: 'test/cluster/rehearse/real/*.test.ts',
     covers: ['apps/standalone/src/rehearse', 'test/cluster/rehearse/truth'],
+    isBundled: true,
   },
   {
     name: 'rehearse-upstream',
@@ -243,6 +248,7 @@ export const clusterSuites: readonly Suite[] = [
     minutes: 5,
     files: 'test/cluster/autoscaler/*.test.ts',
     covers: ['apps/vertical-pod-autoscaler'],
+    isBundled: true,
   },
   {
     name: 'check-operator',

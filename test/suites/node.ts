@@ -20,6 +20,7 @@ export const nodeSuites: readonly Suite[] = [
     files: 'test/node/kubelet/!(our-cli-*|local-devices|static-pods|shutdown).test.ts',
     covers: ['apps/kubelet/src/runtime', 'packages/cri'],
     ...onRuntime('containerd-2.1'),
+    isBundled: true,
   },
   {
     name: 'kubelet-containerd-1.7',
@@ -36,6 +37,7 @@ export const nodeSuites: readonly Suite[] = [
     files: 'test/node/runtimes/{contract,cri-messages,containerd-node}.test.ts',
     covers: ['apps/kubelet/src/{runtime,images}', 'packages/cri'],
     programs: [...containerd, 'cri-api.proto', 'runc', 'openssl'],
+    isBundled: true,
   },
   {
     name: 'runtime-hosts',
@@ -70,6 +72,7 @@ export const nodeSuites: readonly Suite[] = [
     files: 'test/node/plugins/{device-plugin,messages}.test.ts',
     covers: ['apps/kubelet/src/plugins', 'packages/kubelet-plugins'],
     programs: ['kube-apiserver'],
+    isBundled: true,
   },
   {
     name: 'plugins-containerd',
@@ -78,6 +81,7 @@ export const nodeSuites: readonly Suite[] = [
     files: 'test/node/plugins/{csi-volumes,csi-manifest,device-plugin}.test.ts',
     covers: ['apps/kubelet/src/runtime/cri', 'examples/csi-loop'],
     ...onRuntime('containerd-2.1'),
+    isBundled: true,
   },
   {
     name: 'plugins-upstream',

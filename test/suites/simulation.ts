@@ -60,5 +60,6 @@ export const simulationSuites: readonly Suite[] = [
     minutes: 6,
     files: 'test/store/*.test.ts',
     covers: [store, 'apps/apiserver/src/{storage,cache}', 'packages/client'],
+    isBundled: true,
   },
 ];

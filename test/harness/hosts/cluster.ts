@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isPodReady, pods, type Pod } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
@@ -8,7 +8,7 @@ import { ensureNodeImage } from '../../../apps/wherry/src/add-ons/images/node-im
 import { requireHostRuntime } from '../../../apps/wherry/src/runtimes/open-runtime.ts';
 import { eventually } from '../wait.ts';
 import type { Host } from './host.ts';
-import { Hosts, sharedRun } from './hosts.ts';
+import { type Hosts, sharedHosts } from './hosts.ts';
 import { joinLines } from './join-lines.ts';
 import { shortPeriods } from './one-host.ts';
 import { Agent, type Peer, peer, peerImage } from './peers.ts';
@@ -141,18 +141,11 @@ const hostCount = 5;
 
 /** Returns the cluster that the files of this suite share: three control planes and two workers with VXLAN. */
 export async function sharedCluster(): Promise<Cluster> {
-  const hosts = new Hosts(sharedRun, hostCount);
-  const [begun, made] = ['begun', 'made'].map((name) => join(hosts.folder, name)) as [string, string];
-  if (existsSync(made)) return new Cluster(hosts, controlPlaneCount);
-  if (existsSync(begun))
-    throw new Error('the cluster could not be created or was removed: see the first test file that failed');
-  mkdirSync(hosts.folder);
-  writeFileSync(begun, '');
-  await hosts.start();
-  writeFileSync(untouchedFile(hosts), JSON.stringify(await Promise.all(hosts.all.map(tracesOf))));
-  const cluster = await makeCluster(hosts, controlPlaneCount, [shortPeriods]);
-  writeFileSync(made, '');
-  return cluster;
+  const hosts = await sharedHosts(hostCount, async (started) => {
+    writeFileSync(untouchedFile(started), JSON.stringify(await Promise.all(started.all.map(tracesOf))));
+    await using _ = await makeCluster(started, controlPlaneCount, [shortPeriods]);
+  });
+  return new Cluster(hosts, controlPlaneCount);
 }
 
 /** Returns the state of the hosts from before the shared cluster was created. */

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { warmCompileCache } from '../../../apps/wherry/src/daemons/compile-cache.ts';
 import { Fabric, type Family } from '../network/fabric.ts';
@@ -10,7 +10,7 @@ import { removeAllButLogs } from './leftovers.ts';
 const folderPrefix = '/srv/wherry-cluster-';
 const outside = 200;
 /** The number of the hosts that several files share. */
-export const sharedRun = 1;
+const sharedRun = 1;
 
 export interface HostsOptions {
   /** Memory of the hosts that have less than this machine, by name. */
@@ -66,6 +66,20 @@ export class Hosts implements AsyncDisposable {
 export async function startHosts(count: number, options?: HostsOptions): Promise<Hosts> {
   const hosts = reserveHosts(count, options);
   await hosts.start();
+  return hosts;
+}
+
+/** Returns the hosts that the files of a suite share. The first call starts and prepares them. They end with the sandbox. */
+export async function sharedHosts(count: number, prepare: (hosts: Hosts) => Promise<void>): Promise<Hosts> {
+  const hosts = new Hosts(sharedRun, count);
+  const made = join(hosts.folder, 'made');
+  if (existsSync(made)) return hosts;
+  if (existsSync(hosts.folder))
+    throw new Error('the hosts could not be prepared or were removed: see the first test file that failed');
+  mkdirSync(hosts.folder);
+  await hosts.start();
+  await prepare(hosts);
+  writeFileSync(made, '');
   return hosts;
 }
 

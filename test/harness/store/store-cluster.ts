@@ -1,17 +1,17 @@
 import { mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { ensureClusterPki, ensureEtcdPki, ensureLeafCertificate } from '@wherry/pki';
 import { clusterService, maintenanceService, type DecodedMessage, type statusResponse } from '@wherry/store/etcd-proto';
 import { Daemon } from '../daemon.ts';
 import { removeAllButLogs } from '../hosts/leftovers.ts';
 import { Fabric } from '../network/fabric.ts';
+import { mainFileOf } from '../programs.ts';
 import { ok } from '../run.ts';
 import { eventually } from '../wait.ts';
 import { EtcdClient, type Tls } from './etcd-client.ts';
 
-const apiserver = fileURLToPath(new URL('../../../apps/apiserver/src/main.ts', import.meta.url));
+const apiserver = mainFileOf('apiserver');
 let lastNetwork = 0;
 
 export interface Host {

@@ -1,12 +1,13 @@
 // These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Pod, pods } from '@wherry/api';
+import { leases, loadBalancer, type Pod, pods } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { Informer } from '@wherry/client';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { holderOf } from '../../harness/hosts/api-address.ts';
 import { type Cluster, makeCluster } from '../../harness/hosts/cluster.ts';
-import { pidOf } from '../../harness/hosts/daemons.ts';
+import { pidOf, restart } from '../../harness/hosts/daemons.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { peerPod } from '../../harness/hosts/peers.ts';
@@ -21,6 +22,25 @@ function serverPod(name: string): Pod {
   const pod = peerPod({ name, serve: ['tcp:80'] });
   pod.spec.containers[0]!.env = [{ name: 'LISTEN', value: '::' }];
   return pod;
+}
+
+/** Returns a list that receives each node which releases the Lease, instead of letting it expire. */
+async function recordReleases(cluster: Cluster): Promise<unknown[]> {
+  const released: unknown[] = [];
+  const informer = new Informer(cluster.client, leases, { namespace: loadBalancer.apiLeaseNamespace });
+  informer.addHandler({
+    onUpdate(old, lease) {
+      if (!lease.spec.holderIdentity) released.push(old.spec.holderIdentity);
+    },
+  });
+  const stop = new AbortController();
+  const running = informer.run(stop.signal);
+  onTestFinished(() => {
+    stop.abort();
+    return running;
+  });
+  await informer.waitForSync(stop.signal);
+  return released;
 }
 
 // Each cluster also has a worker. The tests build on each other.
@@ -131,6 +151,21 @@ describe.each([
       await holder.reboot();
       await eventually(() => holder.wherryOk(['status']));
       await holderOf(address, hosts.all);
+    });
+
+    test.each<[string, (host: Host) => Promise<unknown>]>([
+      ['a restart of the apiserver', (host) => host.wherryOk(['restart', 'apiserver'])],
+      [
+        'both daemons stop at once, as in a reboot',
+        (host) => Promise.all([restart({ host, name: 'apiserver' }), restart({ host, name: 'kube-proxy' })]),
+      ],
+      ['a reset', (host) => host.wherryOk(['reset', '--force'])],
+    ])('the address is handed over before %s', async (_, stop) => {
+      const released = await recordReleases(cluster);
+      const holder = await holderOf(address, hosts.all);
+      await stop(holder);
+      await eventually(() => expect(released).toContain(holder.name));
+      await eventually(() => hosts.outside.ok(['curl', '-sfk', '--max-time', '5', `https://${address}:6443/readyz`]));
     });
   } else {
     test('without the address, pods start and commands work, and doctor reports it', async () => {

@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { Host } from '../../harness/hosts/host.ts';
-import { startHosts } from '../../harness/hosts/hosts.ts';
-import { makeClusterWithOwnDisks } from '../../harness/hosts/own-disks.ts';
 import { isSoak } from '../../harness/soak.ts';
+import { sharedCluster } from './shared-cluster.ts';
 import { Writer } from './writer.ts';
 
 const patience = { timeoutMs: 1_200_000 };
@@ -18,8 +17,7 @@ async function peakOfKubeletMiB(host: Host): Promise<number> {
 }
 
 test(`${fileCount} small files move without filling the memory of the kubelets, and can be pruned`, async () => {
-  await using hosts = await startHosts(3);
-  await using cluster = await makeClusterWithOwnDisks(hosts);
+  await using cluster = await sharedCluster();
   const [source, target] = cluster.workers as [Host, Host];
   const mail = await new Writer(cluster, 'mail').start(source);
   const sh = (host: Host, script: string) => host.ok(['sh', '-ec', `cd ${mail.path}; ${script}`], patience);
@@ -38,6 +36,7 @@ test(`${fileCount} small files move without filling the memory of the kubelets, 
   expect(await cluster.first.wherryOk(['volume', 'list'])).toMatch(/mail +Bound +host3.*\nmail +Old +host2/);
   await cluster.first.wherryOk(['volume', 'prune', 'mail'], patience);
   expect(await mail.folders(source)).toEqual([]);
-  // The removal of the hosts has too little time for these files.
+  // The deletion of the claim has too little time for these files.
   await sh(target, 'rm -r many');
+  await cluster.first.kubectl(['delete', 'deployment,pvc', 'mail']);
 });

@@ -3,13 +3,11 @@ import { dirname } from 'node:path';
 import { deployments, volumeMove, volumeTaskPath } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Cluster } from '../../harness/hosts/cluster.ts';
-import { makeClusterWithOwnDisks } from '../../harness/hosts/own-disks.ts';
 import type { Host } from '../../harness/hosts/host.ts';
-import { startHosts } from '../../harness/hosts/hosts.ts';
-import { shortPeriods } from '../../harness/hosts/one-host.ts';
 import { eventually } from '../../harness/wait.ts';
 import { runUntil } from './gate.ts';
 import { printed } from './printed.ts';
+import { sharedCluster } from './shared-cluster.ts';
 import { Writer } from './writer.ts';
 
 let cluster: Cluster;
@@ -23,7 +21,7 @@ const kubectl = (line: string) => plane.kubectl(line.split(' '));
 const why = async (what: string) => (await plane.wherry(['why', what])).stdout;
 
 beforeAll(async () => {
-  cluster = await makeClusterWithOwnDisks(await startHosts(3), [shortPeriods]);
+  cluster = await sharedCluster();
   [plane, left, right] = cluster.hosts.all as [Host, Host, Host];
   shop = await new Writer(cluster, 'shop').start(left);
 });

@@ -8,6 +8,14 @@ export const installSuites: readonly Suite[] = [
   {
     name: 'package',
     level: 'ci',
+    minutes: 1,
+    files: ['scripts/package-test', '--short'],
+    covers: ['apps/{npm-package,standalone}', 'package*.json'],
+    withoutRoot: true,
+  },
+  {
+    name: 'package-full',
+    level: 'all',
     minutes: 3,
     files: ['scripts/package-test'],
     covers: ['apps/{npm-package,standalone}', 'package*.json'],

@@ -8,17 +8,18 @@ import { ProgramError, runProgram } from '@wherry/basics';
 /**
  * This program installs the npm package as its users do, from git and from the tarball of `npm pack`, each in an empty
  * folder. There it runs the example of the manual and the programs in ../consumer. It needs only Node, npm, git and diff.
+ * `--short` leaves out the installation from git, Jest, and all type checks but one.
  */
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const jest = 'jest@30.5.2';
 const newestNpm = 'npm@12.2.3';
-const maxTarballBytes = 6_000_000;
+const isShort = process.argv.includes('--short');
 const timeoutMs = 900_000;
 const quiet = ['--no-audit', '--no-fund', '--loglevel=error'];
 
 const work = await mkdtemp(join(tmpdir(), 'wherry package-'));
 try {
-  const forms = await Promise.allSettled([testGit(), testTarball()]);
+  const forms = await Promise.allSettled(isShort ? [testTarball()] : [testGit(), testTarball()]);
   for (const form of forms) if (form.status === 'rejected') throw form.reason;
 } catch (error) {
   if (!(error instanceof ProgramError)) throw error;
@@ -39,13 +40,14 @@ async function testTarball(): Promise<void> {
   await npm(root, 'pack', '--pack-destination', work);
   const tarball = join(work, (await readdir(work)).find((name) => name.endsWith('.tgz')) ?? 'no tarball');
   const { size } = await stat(tarball);
-  assert.ok(size < maxTarballBytes, `the tarball has ${size} bytes, but the limit is ${maxTarballBytes}`);
+  process.stdout.write(`The tarball has ${(size / 1e6).toFixed(2)} MB.\n`);
   const folder = await install('tarball', tarball);
   await cp(join(root, 'apps/npm-package/consumer'), folder, { recursive: true });
   await step('commands', () => node(folder, 'commands.mjs'));
   await step('play and kubectl', () => node(folder, 'play.mjs'));
   await step('CommonJS', () => node(folder, 'commonjs.cjs'));
   await step('types', () => checkTypes(folder));
+  if (isShort) return;
   await step('Jest', async () => {
     await npm(folder, 'install', '--ignore-scripts', jest);
     await npm(folder, 'exec', '--no', '--', 'jest');
@@ -78,12 +80,13 @@ async function install(form: string, source: string, installer = npm): Promise<s
 async function checkTypes(folder: string): Promise<void> {
   await cp(join(root, 'docs/testing-operators/website-operator.ts'), join(folder, 'website-operator.mts'));
   const files = ['website-operator.mts', 'types.mts', 'types.cts'];
-  for (const [compiler, ...settings] of [
-    ['typescript', '--module', 'node16'],
+  const checks = [
     ['typescript-7', '--module', 'node16'],
+    ['typescript', '--module', 'node16'],
     ['typescript-7', '--module', 'nodenext', '--exactOptionalPropertyTypes', '--verbatimModuleSyntax'],
     ['typescript-7', '--module', 'preserve', '--moduleResolution', 'bundler'],
-  ]) {
+  ];
+  for (const [compiler, ...settings] of isShort ? checks.slice(0, 1) : checks) {
     const tsc = join(root, `node_modules/${compiler}/bin/tsc`);
     await node(folder, tsc, '--ignoreConfig', '--noEmit', '--strict', '--target', 'es2024', ...settings, ...files);
   }

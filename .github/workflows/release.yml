@@ -1,4 +1,4 @@
-# Publishes a release for a tag. CONTRIBUTING.md has the steps.
+# Publishes a release for a tag. docs/publishing.md has the steps.
 name: release
 
 on:

@@ -33,21 +33,6 @@ export function withMeasurement(page: string, { part, table, date, machine }: Me
   return updated.replace(machineLines, () => lines.join(''));
 }
 
-/** Updates the two figures of each row that the README repeats. Rows are recognised by their first cell. */
-export function withHeadlines(readme: string, { rows }: Table): string {
-  const update = (line: string): string => {
-    const row = rows.find(([name]) => line.startsWith(`| ${name} |`));
-    return row === undefined
-      ? line
-      : [`| ${row[0]}`, ...row.slice(1, 3).map(withoutRange), ...line.split(' | ').slice(3)].join(' | ');
-  };
-  return readme.replace(/^## Figures\n(?:(?!#).*\n)*/m, (section) => section.replaceAll(/^\|.*\n/gm, update));
-}
-
-function withoutRange(cell: string): string {
-  return cell.replace(/ \(.* to .*\)$/, '');
-}
-
-function lineOf(row: Row): string {
+export function lineOf(row: Row): string {
   return `| ${row.join(' | ')} |\n`;
 }

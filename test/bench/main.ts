@@ -31,7 +31,8 @@ import { rehearsals } from './cluster/rehearse.ts';
 import { standalone, standaloneLoad } from './cluster/standalone.ts';
 import { up } from './cluster/up.ts';
 import { volumeMove } from './cluster/volume-move.ts';
-import { markdownOf, withHeadlines, withMeasurement } from './document.ts';
+import { withHeadlines, withRun } from './comparisons.ts';
+import { markdownOf, withMeasurement } from './document.ts';
 import { clusterLimit, clusterLoad } from './large-cluster/cluster-load.ts';
 import { scheduling } from './large-cluster/scheduling.ts';
 import { addOnMemory } from './node/add-on-memory.ts';
@@ -139,12 +140,16 @@ for (const name of chosen) {
   if (!values.write) continue;
   const date = new Date().toISOString().slice(0, 10);
   update('docs/benchmarks.md', (page) => withMeasurement(page, { part: name, table, date, machine: machine() }));
-  update('README.md', (readme) => withHeadlines(readme, table));
+  const benchmarks = update('docs/benchmarks.md', (page) => withRun(page, table));
+  update('README.md', (readme) => withHeadlines(readme, benchmarks));
 }
 
-function update(path: string, change: (text: string) => string): void {
+/** Changes a file of the repository, and returns its new text. */
+function update(path: string, change: (text: string) => string): string {
   const file = new URL(`../../${path}`, import.meta.url);
-  writeFileSync(file, change(readFileSync(file, 'utf8')));
+  const text = change(readFileSync(file, 'utf8'));
+  writeFileSync(file, text);
+  return text;
 }
 
 function machine(): string {

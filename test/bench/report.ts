@@ -9,7 +9,7 @@ export interface Table {
 /** Measures one part of the benchmarks. */
 export type Part = () => Promise<Table>;
 
-type Unit = 'ms' | '/s' | 'bytes';
+type Unit = 'ms' | '/s' | 'Gbit/s' | 'bytes' | 'ratio';
 type Format = (value: number) => string;
 
 export const count: Format = (value) => Math.round(value).toLocaleString('en-US');
@@ -43,7 +43,14 @@ export function quantile(samples: readonly number[], q: number): number {
   return sorted[Math.min(sorted.length - 1, Math.ceil(q * sorted.length) - 1)] ?? Number.NaN;
 }
 
-export const median = (samples: readonly number[]): number => quantile(samples, 0.5);
+/** With an even number of samples, returns the mean of the middle two. The lower one alone would flatter a time. */
+export function median(samples: readonly number[]): number {
+  const sorted = samples.toSorted((a, b) => a - b);
+  const middle = (sorted.length - 1) / 2;
+  const lower = sorted[Math.floor(middle)] ?? Number.NaN;
+  const upper = sorted[Math.ceil(middle)] ?? Number.NaN;
+  return (lower + upper) / 2;
+}
 
 export const turns = Number(process.env['BENCH_TURNS'] ?? 3);
 
@@ -55,22 +62,28 @@ export async function inTurns<T>(contenders: readonly T[], measure: (one: T) => 
   return samples;
 }
 
-/** Formats the median and the range of samples with two digits, such as `1.4 s (1.3 to 1.9)`. */
+/** Formats the median and the range of samples with two digits, such as `1.4 s (1.3 to 1.9)`. One sample has no range. */
 export function medianAndRange(unit: Unit, samples: readonly number[]): string {
   const middle = median(samples);
   const { divisor, suffix } = scaleOf(unit, middle);
   const format = (value: number): string => ratio(value / divisor);
+  if (samples.length === 1) return `${format(middle)}${suffix}`;
   return `${format(middle)}${suffix} (${format(Math.min(...samples))} to ${format(Math.max(...samples))})`;
 }
 
 function scaleOf(unit: Unit, typical: number): { divisor: number; suffix: string } {
   if (unit === 'bytes') return { divisor: 2 ** 20, suffix: ' MiB' };
+  if (unit === 'Gbit/s') return { divisor: 1, suffix: ' Gbit/s' };
+  if (unit === 'ratio') return { divisor: 1, suffix: '' };
   if (unit !== 'ms') return { divisor: 1, suffix: unit };
   return typical >= 1_000 ? { divisor: 1_000, suffix: ' s' } : { divisor: 1, suffix: ' ms' };
 }
 
 /** Returns the cells for the samples of turns, those of their reference, and the ratio of the medians. */
-export function compareTurns(unit: Unit, [samples = [], reference]: readonly (readonly number[])[]): Row {
+export function compareTurns(
+  unit: 'ms' | '/s',
+  [samples = [], reference]: readonly (readonly number[] | undefined)[],
+): Row {
   if (reference === undefined) return [medianAndRange(unit, samples), '', ''];
   const times = median(samples) / median(reference);
   return [medianAndRange(unit, samples), medianAndRange(unit, reference), ratio(unit === '/s' ? times : 1 / times)];

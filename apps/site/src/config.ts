@@ -25,7 +25,7 @@ export function createConfig(): UserConfig<DefaultTheme.Config> {
   const documents = globSync('**/*.md', { cwd: checkoutRoot, exclude: ['**/node_modules'] });
   return {
     title: 'Wherry',
-    description: 'A small, real Kubernetes in TypeScript',
+    description: 'A real Kubernetes for small clusters, in TypeScript',
     // All links are relative, so one build works under any path.
     base: './',
     srcDir: checkoutRoot,

@@ -1,6 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
-import { compareCost, median, type Table } from '../report.ts';
+import { compareCost, compareTurns, type Table } from '../report.ts';
 import { UpstreamProcess } from '../../harness/control-plane/upstream-process.ts';
 
 const laterStarts = 9;
@@ -29,7 +29,7 @@ export async function readiness(): Promise<Table> {
     header: ['Time until /readyz succeeds', 'Wherry', 'upstream', 'ratio'],
     rows: [
       ['First start of the apiserver', ...compareCost(first, upstream && firstOfUpstream)],
-      ['Restart of an empty apiserver', ...compareCost(median(later), upstream && median(laterOfUpstream))],
+      ['Restart of an empty apiserver', ...compareTurns('ms', [later, upstream && laterOfUpstream])],
     ],
   };
 }

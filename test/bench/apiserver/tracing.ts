@@ -5,7 +5,7 @@ import { BenchClient, createConfigMaps } from '../../harness/control-plane/bench
 import { HttpLoad, type Load } from '../load/http-load.ts';
 import { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
 import { cpuSeconds } from '../../harness/usage.ts';
-import { count, median, perSecond, ratio, type Row, type Table } from '../report.ts';
+import { count, medianAndRange, ratio, type Row, type Table } from '../report.ts';
 
 const token = 'bench-token';
 const rounds = 10;
@@ -63,7 +63,7 @@ async function compare(
   const name = verb === 'get' ? 'Gets' : 'Creates';
   const ratios = having.map((rate, round) => rate / without[round]!);
   return [
-    [`${name}, 16 clients`, perSecond(median(having)), perSecond(median(without)), ratio(median(ratios))],
+    [`${name}, 16 clients`, medianAndRange('/s', having), medianAndRange('/s', without), medianAndRange('ratio', ratios)],
     [`CPU time of a ${verb}`, `${count(cost)} µs`, `${count(plainCost)} µs`, ratio(plainCost / cost)],
   ];
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkoutRoot } from '../../harness/programs.ts';
 import { timePod } from '../node/pod-start.ts';
-import { compareCost, mebibytes, median, type Table } from '../report.ts';
+import { compareCost, compareTurns, mebibytes, type Table } from '../report.ts';
 import { probedPod, RestingCluster } from './resting-cluster.ts';
 
 const hourMs = 3_600_000;
@@ -32,7 +32,7 @@ export async function idleHour(): Promise<Table> {
       ['Memory (PSS)', ...compareCost(oldUsage.memoryBytes, youngUsage.memoryBytes, mebibytes)],
       ['The same without files', ...compareCost(oldUsage.anonymousBytes, youngUsage.anonymousBytes, mebibytes)],
       ['Start of the first pod', ...compareCost(oldMs[0]!, youngMs[0])],
-      [`Median of ${podCount} pods`, ...compareCost(median(oldMs), median(youngMs))],
+      [`Median of ${podCount} pods`, ...compareTurns('ms', [oldMs, youngMs])],
     ],
   };
 }

@@ -3,7 +3,7 @@ import { holderOf } from '../../harness/hosts/api-address.ts';
 import { makeCluster } from '../../harness/hosts/cluster.ts';
 import { startHosts } from '../../harness/hosts/hosts.ts';
 import { eventually } from '../../harness/wait.ts';
-import { duration, median, type Table } from '../report.ts';
+import { medianAndRange, type Table } from '../report.ts';
 
 const rounds = 5;
 
@@ -30,7 +30,7 @@ export async function apiAddress(): Promise<Table> {
     await holder.reboot();
   }
   return {
-    header: ['Announced address of three control planes', 'median', `slowest of ${rounds}`],
-    rows: [['From a power cut until the API answers there', duration(median(times)), duration(Math.max(...times))]],
+    header: ['Announced address of three control planes', `time in ${rounds} turns`],
+    rows: [['From a power cut until the API answers there', medianAndRange('ms', times)]],
   };
 }

@@ -1,5 +1,5 @@
 import { ComposeHost } from '../../harness/hosts/compose-host.ts';
-import { duration, median, type Table } from '../report.ts';
+import { medianAndRange, type Table } from '../report.ts';
 
 const rounds = 3;
 const waitMs = 600_000;
@@ -22,7 +22,7 @@ export async function compose(): Promise<Table> {
   const sums = [/apiserver/, /node/, /scheduler|manager|balancer|demo.demo/].map(sum);
   return {
     header: ['Docker Compose', 'until all are healthy', '3 apiservers', '3 nodes with their pods', 'other containers'],
-    rows: [['Start and memory, with built images', duration(median(samples)), ...sums]],
+    rows: [['Start and memory, with built images', medianAndRange('ms', samples), ...sums]],
   };
 }
 

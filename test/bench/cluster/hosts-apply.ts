@@ -1,6 +1,6 @@
 import { startHosts } from '../../harness/hosts/hosts.ts';
 import { buildTarball, Owner } from '../../harness/hosts/ssh-hosts.ts';
-import { duration, median, type Table } from '../report.ts';
+import { medianAndRange, type Table } from '../report.ts';
 
 const rounds = 3;
 
@@ -21,6 +21,6 @@ export async function hostsApply(): Promise<Table> {
   }
   return {
     header: ['`wherry hosts apply`, three control planes and a worker', 'time'],
-    rows: Object.entries(samples).map(([title, times]) => [title, duration(median(times))]),
+    rows: Object.entries(samples).map(([title, times]) => [title, medianAndRange('ms', times)]),
   };
 }

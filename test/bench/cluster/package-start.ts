@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '@wherry/basics';
 import { checkoutRoot } from '../../harness/programs.ts';
-import { compareCost, median, type Row, type Table } from '../report.ts';
+import { compareTurns, type Row, type Table } from '../report.ts';
 import type { Start } from './start-once.ts';
 
 const roundCount = 7;
@@ -23,10 +23,7 @@ export async function packageStart(): Promise<Table> {
     rounds.push({ installed, sources });
   }
   const cells = (step: keyof Start): Row =>
-    compareCost(
-      median(rounds.map(({ installed }) => installed[step])),
-      median(rounds.map(({ sources }) => sources[step])),
-    );
+    compareTurns('ms', [rounds.map(({ installed }) => installed[step]), rounds.map(({ sources }) => sources[step])]);
   return {
     header: ['startCluster() in a new process, with the imports', 'npm package', 'sources', 'ratio'],
     rows: [

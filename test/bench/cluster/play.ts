@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { deployments } from '@wherry/api';
 import { runProgram } from '@wherry/basics';
 import { startCluster } from '@wherry/standalone';
-import { count, duration, mebibytes, median, ratio, type Table } from '../report.ts';
+import { count, mebibytes, median, medianAndRange, ratio, type Table } from '../report.ts';
 import { checkoutRoot } from '../../harness/programs.ts';
 import { deployment } from './standalone.ts';
 
@@ -35,8 +35,8 @@ export async function playAndWhy(): Promise<Table> {
   for (let i = 0; i < rounds; i++)
     whys.push({ whyMs: await time(['why', ...everything]), getMs: await time(['get', 'pods', ...everything]) });
   const cells = (ownMs: number[], otherMs: number[]): string[] => [
-    duration(median(ownMs)),
-    duration(median(otherMs)),
+    medianAndRange('ms', ownMs),
+    medianAndRange('ms', otherMs),
     ratio(median(ownMs) / median(otherMs)),
   ];
   return {

@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { runProgram } from '@wherry/basics';
 import { startBrowser } from '../../harness/open-page.ts';
 import { servePlayground } from '../../harness/serve-playground.ts';
-import { duration, median, ratio, type Table } from '../report.ts';
+import { compareTurns, type Table } from '../report.ts';
 
 const rounds = 5;
 const inNode = `const { startCluster } = await import('@wherry/standalone');
@@ -37,7 +37,6 @@ export async function playground(): Promise<Table> {
     reloads.push(await page.evaluate<number>(timeWhenReady));
   }
   const sizes = [...urls].map((url) => gzipSync(readFileSync(url.replace(server.url, `${server.folder}/`))).length);
-  const cells = (ms: number): string[] => [duration(ms), duration(median(references)), ratio(median(references) / ms)];
   return {
     header: [
       'The playground, until prompt and picture',
@@ -48,9 +47,9 @@ export async function playground(): Promise<Table> {
     rows: [
       [
         `First visit: ${(sizes.reduce((sum, size) => sum + size) / 1e6).toFixed(1)} MB with gzip`,
-        ...cells(median(first)),
+        ...compareTurns('ms', [first, references]),
       ],
-      ['Reload', ...cells(median(reloads))],
+      ['Reload', ...compareTurns('ms', [reloads, references])],
     ],
   };
 }

@@ -2,7 +2,7 @@ import { deployments, services } from '@wherry/api';
 import { runProgram } from '@wherry/basics';
 import { startCluster } from '@wherry/standalone';
 import { checkoutRoot } from '../../harness/programs.ts';
-import { count, duration, median, ratio, type Table } from '../report.ts';
+import { count, median, medianAndRange, ratio, type Table } from '../report.ts';
 import { deployment } from './standalone.ts';
 
 const replicas = 5;
@@ -35,7 +35,7 @@ export async function rehearsals(): Promise<Table> {
       ownMs.push(await time('rehearse', ...args, '--fail-on=away-for-good', kubeconfig));
       otherMs.push(await time('why', '-A', kubeconfig));
     }
-    const times = [duration(median(ownMs)), duration(median(otherMs))];
+    const times = [medianAndRange('ms', ownMs), medianAndRange('ms', otherMs)];
     rows.push([`${title}, with ${count(pods)} pods`, ...times, ratio(median(ownMs) / median(otherMs))]);
   }
   return { header: ['Losses in `wherry rehearse`', 'time', '`why -A`', 'times as long'], rows };

@@ -1,5 +1,5 @@
 import type { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
-import { median, perSecond, ratio, type Row } from '../report.ts';
+import { medianAndRange, type Row } from '../report.ts';
 import type { HttpLoad } from './http-load.ts';
 
 /** An apiserver, its client, and what happens while it is measured. */
@@ -66,7 +66,7 @@ export async function compareRates(setups: readonly [Setup, Setup], workload: Wo
   }
   const [without, having] = found as [number[], number[]];
   const ratios = having.map((rate, round) => rate / without[round]!);
-  return [workload.name, perSecond(median(having)), perSecond(median(without)), ratio(median(ratios))];
+  return [workload.name, medianAndRange('/s', having), medianAndRange('/s', without), medianAndRange('ratio', ratios)];
 }
 
 /** Returns the requests per second. */

@@ -5,7 +5,7 @@ import type { Target } from '../../harness/node/node.ts';
 import { podSpec } from '../../harness/node/pods.ts';
 import { driverName, startDriver } from '../../harness/node/csi-driver.ts';
 import { eventually } from '../../harness/wait.ts';
-import { compareCost, median, type Table } from '../report.ts';
+import { compareTurns, type Table } from '../report.ts';
 import { timePod } from './pod-start.ts';
 
 const sampleCount = Number(process.env['BENCH_PODS'] ?? 10);
@@ -19,10 +19,7 @@ export async function csiPodStart(): Promise<Table> {
   const theirs = process.env['WHERRY_UPSTREAM'] === undefined ? undefined : await measure('upstream');
   return {
     header: ['A pod with a bound CSI volume, on containerd 2.1', 'Wherry', 'upstream 1.34', 'ratio'],
-    rows: [
-      ['From creating the pod until it runs, median', ...compareCost(median(ours), theirs && median(theirs))],
-      ['The same, fastest', ...compareCost(Math.min(...ours), theirs && Math.min(...theirs))],
-    ],
+    rows: [['From creating the pod until it runs', ...compareTurns('ms', [ours, theirs])]],
   };
 }
 

@@ -18,15 +18,23 @@ const labels = { app: 'bench-many-pods' };
 export async function manyPods(): Promise<Table> {
   await using client = await cluster();
   const sandboxImage = await sandboxImageOf(client);
+  const engine = await engineName();
   const rows: Row[] = [];
   for (const [kind, hostNetwork, options] of [
     ['pods', false, []],
     ['pods on the host network', true, ['--network=host']],
   ] as const) {
     const starts = [() => timePods(client, hostNetwork), () => timeBare(sandboxImage, options)];
-    rows.push([`Start of ${podCount} ${kind}`, ...compareTurns('ms', await inTurns(starts, (start) => start()))]);
+    const samples = await inTurns(starts, (start) => start());
+    rows.push([`Start of ${podCount} ${kind}, ${engine}`, ...compareTurns('ms', samples)]);
   }
   return { header: ['Pods created at once, until all are ready', 'Wherry', 'docker run', 'ratio'], rows };
+}
+
+/** The result depends on the version of Docker, so each version has its own comparison. */
+async function engineName(): Promise<string> {
+  const [major, minor] = (await docker('version', '--format', '{{.Server.Version}}')).split('.');
+  return `Docker ${major}.${minor}`;
 }
 
 async function timePods(client: RestClient, hostNetwork: boolean): Promise<number> {

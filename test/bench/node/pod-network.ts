@@ -1,7 +1,7 @@
 import type { Machine } from '../../harness/network/machine.ts';
 import { PodNetwork, reaches } from '../../harness/network/pod-network.ts';
 import { cpuSeconds, total } from '../../harness/usage.ts';
-import { duration, median, ratio, type Table } from '../report.ts';
+import { median, medianAndRange, ratio, type Table } from '../report.ts';
 
 const rounds = 5;
 const floodBytes = 1e9;
@@ -35,9 +35,9 @@ export async function podNetwork(): Promise<Table> {
   }
   const rows = routes.map(({ name, rates, cpuMs, times }) => [
     name,
-    gigabits(median(rates)),
+    medianAndRange('Gbit/s', rates.map(gigabits)),
     ratio(median(rates) / median(routes[0]!.rates)),
-    duration(median(cpuMs)),
+    medianAndRange('ms', cpuMs),
     `${Math.round(median(times))} µs`,
   ]);
   return {
@@ -80,6 +80,6 @@ async function flood({ from, to, address, rates, cpuMs }: Route): Promise<void> 
   cpuMs.push(((await spent()) - before) / (floodBytes / 1e9));
 }
 
-function gigabits(bytesPerSecond: number): string {
-  return `${((bytesPerSecond * 8) / 1e9).toFixed(1)} Gbit/s`;
+function gigabits(bytes: number): number {
+  return (bytes * 8) / 1e9;
 }

@@ -9,7 +9,7 @@ import {
   type ServiceView,
 } from '@wherry/kube-proxy';
 import { Iptables } from '@wherry/node-iptables';
-import { duration, median, type Table } from '../report.ts';
+import { duration, medianAndRange, type Table } from '../report.ts';
 
 const changes = 20;
 const netns = `bench-proxy-${process.pid}`;
@@ -91,7 +91,7 @@ async function measure(
       await sync(false);
       samples.push(performance.now() - fromMs);
     }
-    return [name, duration(firstMs), duration(median(samples))];
+    return [name, duration(firstMs), medianAndRange('ms', samples)];
   } finally {
     await runProgram('ip', ['netns', 'del', netns]);
   }

@@ -3,7 +3,7 @@ import { faults, type Fault } from '../../harness/store/faults.ts';
 import { Load } from '../../harness/store/load.ts';
 import { StoreCluster } from '../../harness/store/store-cluster.ts';
 import { eventually } from '../../harness/wait.ts';
-import { compareCost, median, type Row, type Table } from '../report.ts';
+import { compareTurns, type Row, type Table } from '../report.ts';
 
 const rounds = 10;
 const clients = 8;
@@ -19,7 +19,7 @@ export async function failover(): Promise<Table> {
   for (const [name, fault] of Object.entries(faults)) {
     const ours = await measure(fault, undefined);
     const theirs = etcd === undefined ? undefined : await measure(fault, etcd);
-    rows.push([`After ${name}`, ...compareCost(median(ours), theirs && median(theirs))]);
+    rows.push([`After ${name}`, ...compareTurns('ms', [ours, theirs])]);
   }
   return { header: ['Pause of writes', 'Wherry', 'etcd', 'ratio'], rows };
 }

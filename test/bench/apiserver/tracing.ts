@@ -63,7 +63,12 @@ async function compare(
   const name = verb === 'get' ? 'Gets' : 'Creates';
   const ratios = having.map((rate, round) => rate / without[round]!);
   return [
-    [`${name}, 16 clients`, medianAndRange('/s', having), medianAndRange('/s', without), medianAndRange('ratio', ratios)],
+    [
+      `${name}, 16 clients`,
+      medianAndRange('/s', having),
+      medianAndRange('/s', without),
+      medianAndRange('ratio', ratios),
+    ],
     [`CPU time of a ${verb}`, `${count(cost)} µs`, `${count(plainCost)} µs`, ratio(plainCost / cost)],
   ];
 }

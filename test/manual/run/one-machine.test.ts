@@ -40,7 +40,6 @@ const pages: { page: string; includes?: PageOptions['includes'] }[] = [
   { page: 'docs/users.md' },
   { page: 'docs/vertical-autoscaling.md' },
   { page: 'docs/monitoring.md' },
-  { page: 'docs/metrics.md' },
   { page: 'docs/add-ons.md' },
   { page: 'docs/ingress.md' },
   { page: 'docs/gateway.md' },

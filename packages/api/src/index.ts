@@ -61,11 +61,11 @@ export {
   withCondition,
   withDisruptionAllowedCondition,
   type PodPhase,
-} from './logic/conditions.ts';
-export { formatTimeInZone, isTimeZone, nextCronTime, parseCronSchedule, type CronSchedule } from './logic/cron.ts';
-export { isForbiddenKubeletLabel } from './logic/kubelet-labels.ts';
-export * from './logic/backup-hooks.ts';
-export { addOnNames } from './logic/add-ons.ts';
+} from './logic/upstream/conditions.ts';
+export { formatTimeInZone, isTimeZone, nextCronTime, parseCronSchedule, type CronSchedule } from './logic/upstream/cron.ts';
+export { isForbiddenKubeletLabel } from './logic/upstream/kubelet-labels.ts';
+export * from './logic/wherry/backup-hooks.ts';
+export { addOnNames } from './logic/wherry/add-ons.ts';
 export {
   isOwnLoadBalancerClass,
   isUninitialized,
@@ -73,21 +73,21 @@ export {
   loadBalancerSource,
   uninitializedTaint,
   type LoadBalancerSource,
-} from './logic/load-balancer.ts';
-export { localPath, volumeRecordsFolder, type VolumeRecord } from './logic/local-path.ts';
-export * from './logic/shared-volumes.ts';
-export * from './logic/volume-backup.ts';
-export * from './logic/volume-folders.ts';
-export * from './logic/volume-move.ts';
-export * from './logic/volume-nodes.ts';
-export * from './logic/volume-size-limit.ts';
+} from './logic/wherry/load-balancer.ts';
+export { localPath, volumeRecordsFolder, type VolumeRecord } from './logic/wherry/local-path.ts';
+export * from './logic/wherry/shared-volumes.ts';
+export * from './logic/wherry/volume-backup.ts';
+export * from './logic/wherry/volume-folders.ts';
+export * from './logic/wherry/volume-move.ts';
+export * from './logic/upstream/volume-nodes.ts';
+export * from './logic/wherry/volume-size-limit.ts';
 export {
   canRestartAllContainers,
   declaredNodeFeatures,
   featuresForResize,
   featuresForScheduling,
   missingNodeFeatures,
-} from './logic/node-features.ts';
+} from './logic/upstream/node-features.ts';
 export {
   isPodBeingResized,
   podLimits,
@@ -98,22 +98,22 @@ export {
   withResourcesDuringResize,
   type PodResources,
   type QosClass,
-} from './logic/pod-requests.ts';
-export { podTemplateHash, safeEncodeString, samePodTemplate } from './logic/pod-template-hash.ts';
-export { addQuotaUsage, missingQuotaResources, quotaScopesMatch, quotaUsage, type QuotaUsage } from './logic/quota.ts';
+} from './logic/upstream/pod-requests.ts';
+export { podTemplateHash, safeEncodeString, samePodTemplate } from './logic/upstream/pod-template-hash.ts';
+export { addQuotaUsage, missingQuotaResources, quotaScopesMatch, quotaUsage, type QuotaUsage } from './logic/upstream/quota.ts';
 export {
   findUntoleratedTaint,
   matchesNodeAffinity,
   matchesNodeSelectorTerm,
   toleratesTaint,
-} from './logic/scheduling.ts';
+} from './logic/upstream/scheduling.ts';
 export {
   allowsMultiAttach,
   controllerManagedAttachAnnotation,
   parseUniqueVolumeName,
   uniqueVolumeName,
   type CsiVolumeId,
-} from './logic/volume-attachment.ts';
+} from './logic/upstream/volume-attachment.ts';
 export {
   bindVolumeToClaim,
   claimKeysOfPod,
@@ -126,5 +126,5 @@ export {
   volumeAnnotations,
   volumeMismatchReason,
   withoutUnusedVolumes,
-} from './logic/volume-binding.ts';
+} from './logic/upstream/volume-binding.ts';
 export { apiVersionOf, splitApiVersion, type Column, type Resource, type ResourceRules } from './resource.ts';

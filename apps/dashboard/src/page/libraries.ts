@@ -33,13 +33,13 @@ const thirdParty = {
 
 /** Packages of Wherry that do no I/O and need only what browsers have. */
 const ownPackages = {
-  '@wherry/api/affinity-terms': '/packages/api/src/logic/affinity-terms.ts',
-  '@wherry/api/ingress-certificates': '/packages/api/src/logic/ingress-certificates.ts',
-  '@wherry/api/load-balancer-add-on': '/packages/api/src/logic/load-balancer-add-on.ts',
+  '@wherry/api/affinity-terms': '/packages/api/src/logic/upstream/affinity-terms.ts',
+  '@wherry/api/ingress-certificates': '/packages/api/src/logic/wherry/ingress-certificates.ts',
+  '@wherry/api/load-balancer-add-on': '/packages/api/src/logic/wherry/load-balancer-add-on.ts',
   '@wherry/api/pod-logic': '/packages/api/src/logic/pod-logic.ts',
-  '@wherry/api/rbac': '/packages/api/src/logic/rbac.ts',
-  '@wherry/api/volume-copies': '/packages/api/src/logic/volume-copies.ts',
-  '@wherry/api/volume-usage': '/packages/api/src/logic/volume-usage.ts',
+  '@wherry/api/rbac': '/packages/api/src/logic/upstream/rbac.ts',
+  '@wherry/api/volume-copies': '/packages/api/src/logic/wherry/volume-copies.ts',
+  '@wherry/api/volume-usage': '/packages/api/src/logic/wherry/volume-usage.ts',
   '@wherry/apimachinery': '/packages/apimachinery/src/index.ts',
   '@wherry/apimachinery/metadata-fields': '/packages/apimachinery/src/metadata-fields.ts',
   '@wherry/basics/compare': '/packages/basics/src/compare.ts',

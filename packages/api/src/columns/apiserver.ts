@@ -1,5 +1,5 @@
 import { formatLabelSelector, type KubeObject } from '@wherry/apimachinery';
-import { getCondition } from '../logic/conditions.ts';
+import { getCondition } from '../logic/upstream/conditions.ts';
 import type { Column } from '../resource.ts';
 import type {
   MutatingAdmissionPolicy,

@@ -1,4 +1,4 @@
-import { isNodeReady, readyCondition } from '../logic/conditions.ts';
+import { isNodeReady, readyCondition } from '../logic/upstream/conditions.ts';
 import type { Column } from '../resource.ts';
 import type { ComponentStatus } from '../types/core/component-status.ts';
 import type { ConfigMap, Secret } from '../types/core/config.ts';

@@ -1,5 +1,5 @@
-import { getCondition, isPodReady, isPodTerminal } from '../logic/conditions.ts';
-import { isSidecar } from '../logic/pod-requests.ts';
+import { getCondition, isPodReady, isPodTerminal } from '../logic/upstream/conditions.ts';
+import { isSidecar } from '../logic/upstream/pod-requests.ts';
 import type { Column } from '../resource.ts';
 import type { ContainerState, ContainerStatus } from '../types/core/pod-status.ts';
 import type { Pod } from '../types/core/pod.ts';

@@ -1,5 +1,5 @@
 import { formatGroupResource, type KubeObject } from '@wherry/apimachinery';
-import { storageClassOf } from '../logic/volume-binding.ts';
+import { storageClassOf } from '../logic/upstream/volume-binding.ts';
 import type { Column } from '../resource.ts';
 import type { PersistentVolumeClaim } from '../types/core/persistent-volume-claim.ts';
 import type { PersistentVolume } from '../types/core/persistent-volume.ts';

@@ -1,5 +1,5 @@
 import { compareQuantities } from '@wherry/apimachinery';
-import { containerTotals } from '../logic/container-totals.ts';
+import { containerTotals } from '../logic/upstream/container-totals.ts';
 import type { PodSpec } from '../types/core/pod.ts';
 
 type ResourceList = Record<string, string>;

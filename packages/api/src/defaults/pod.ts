@@ -2,7 +2,7 @@ import type { Container, EphemeralContainer } from '../types/core/container.ts';
 import type { PodStatus } from '../types/core/pod-status.ts';
 import type { Pod, PodSpec } from '../types/core/pod.ts';
 import type { HTTPGetAction, LifecycleHandler, Probe } from '../types/core/probe.ts';
-import { defaultRequestsAndHostPorts } from '../logic/scheduling.ts';
+import { defaultRequestsAndHostPorts } from '../logic/upstream/scheduling.ts';
 import { defaultPullPolicy } from './pull-policy.ts';
 import { defaultResourceList } from './resource-list.ts';
 import { defaultFieldRef, defaultVolume } from './storage.ts';

@@ -7,22 +7,22 @@ export {
   isPodReady,
   isPodTerminal,
   readyCondition,
-} from './conditions.ts';
-export { isTimeZone, nextCronTime, parseCronSchedule } from './cron.ts';
-export { localPath } from './local-path.ts';
-export { featuresForScheduling, missingNodeFeatures } from './node-features.ts';
-export { damagedImageMessage, imageBuildCommand, ownImageName } from './own-images.ts';
-export { podLimits, podRequests, withResourcesDuringResize } from './pod-requests.ts';
+} from './upstream/conditions.ts';
+export { isTimeZone, nextCronTime, parseCronSchedule } from './upstream/cron.ts';
+export { localPath } from './wherry/local-path.ts';
+export { featuresForScheduling, missingNodeFeatures } from './upstream/node-features.ts';
+export { damagedImageMessage, imageBuildCommand, ownImageName } from './wherry/own-images.ts';
+export { podLimits, podRequests, withResourcesDuringResize } from './upstream/pod-requests.ts';
 export {
   defaultRequestsAndHostPorts,
   findUntoleratedTaint,
   matchesNodeAffinity,
   matchesNodeSelectorTerm,
   toleratesTaint,
-} from './scheduling.ts';
-export { nfsFailureOf, sharedVolumes } from './shared-volumes.ts';
-export { uniqueVolumeName } from './volume-attachment.ts';
-export { lastBackupOf } from './volume-backup.ts';
+} from './upstream/scheduling.ts';
+export { nfsFailureOf, sharedVolumes } from './wherry/shared-volumes.ts';
+export { uniqueVolumeName } from './upstream/volume-attachment.ts';
+export { lastBackupOf } from './wherry/volume-backup.ts';
 export {
   bindVolumeToClaim,
   claimKeysOfPod,
@@ -34,6 +34,6 @@ export {
   volumeClaimNameOf,
   volumeMismatchReason,
   withoutUnusedVolumes,
-} from './volume-binding.ts';
-export { isHeldByMove, replacementOf, replacementRecordName, staleNodesOf, volumeMoveOf } from './volume-move.ts';
-export { allowsTopologyOf, isNodeOutOfService, nodeReachesVolume } from './volume-nodes.ts';
+} from './upstream/volume-binding.ts';
+export { isHeldByMove, replacementOf, replacementRecordName, staleNodesOf, volumeMoveOf } from './wherry/volume-move.ts';
+export { allowsTopologyOf, isNodeOutOfService, nodeReachesVolume } from './upstream/volume-nodes.ts';

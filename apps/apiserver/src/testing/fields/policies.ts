@@ -4,7 +4,7 @@ const controllers = 'apps/controller-manager/src';
 const scaling = testsIn(`${controllers}/horizontal-pod-autoscaler/reconcile.test.ts`);
 const autoscaling = testsIn(`${controllers}/integration/autoscaling.integration.test.ts`);
 const quotas = testsIn(`${controllers}/integration/quota.integration.test.ts`);
-const scopes = testsIn('packages/api/src/logic/quota-scopes.test.ts');
+const scopes = testsIn('packages/api/src/logic/upstream/quota-scopes.test.ts');
 const budgets = testsIn(`${controllers}/disruption/reconcile.test.ts`);
 const evictions = testsIn('apps/apiserver/src/verbs/subresources/eviction.integration.test.ts');
 

@@ -5,7 +5,7 @@ import {
   fieldNotSupported,
   isQualifiedName,
 } from '@wherry/apimachinery';
-import { containerTotals } from '../../logic/container-totals.ts';
+import { containerTotals } from '../../logic/upstream/container-totals.ts';
 import type { PodSpec } from '../../types/core/pod.ts';
 import { invalidWithMessages, type FieldErrors } from '../rules.ts';
 import { validateResourceRequirements } from '../resource-requirements.ts';

@@ -1,6 +1,6 @@
 import { fieldDuplicate, fieldForbidden, fieldInvalid, fieldRequired, getOwn } from '@wherry/apimachinery';
 import { findByName } from '../lookups.ts';
-import { canRestartAllContainers } from '../../logic/node-features.ts';
+import { canRestartAllContainers } from '../../logic/upstream/node-features.ts';
 import type { ContainerStatus, PodStatus } from '../../types/core/pod-status.ts';
 import type { Pod, PodSpec } from '../../types/core/pod.ts';
 import { hasOneOfEachFamily, validateIp } from '../ip.ts';

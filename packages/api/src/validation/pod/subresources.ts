@@ -8,7 +8,7 @@ import {
   semanticEqual,
   type FieldError,
 } from '@wherry/apimachinery';
-import { isSidecar, podQosClass } from '../../logic/pod-requests.ts';
+import { isSidecar, podQosClass } from '../../logic/upstream/pod-requests.ts';
 import type { Container, ResourceRequirements } from '../../types/core/container.ts';
 import type { Binding, Pod, PodSpec } from '../../types/core/pod.ts';
 import { validateAnnotations, validateLabels } from '../metadata.ts';

@@ -1,5 +1,5 @@
 import type { KubeObject } from '@wherry/apimachinery';
-import { staticAdmissionSuffix, staticAdmissionSuffixMessage } from '../../logic/static-admission.ts';
+import { staticAdmissionSuffix, staticAdmissionSuffixMessage } from '../../logic/upstream/static-admission.ts';
 import {
   localSubjectAccessReviews,
   selfSubjectAccessReviews,

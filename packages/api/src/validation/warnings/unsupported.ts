@@ -1,6 +1,6 @@
 import type { KubeObject, TemplateMeta } from '@wherry/apimachinery';
-import { localPath } from '../../logic/local-path.ts';
-import { classEnforcesSize, enforceSizeParameter } from '../../logic/volume-size-limit.ts';
+import { localPath } from '../../logic/wherry/local-path.ts';
+import { classEnforcesSize, enforceSizeParameter } from '../../logic/wherry/volume-size-limit.ts';
 import type { StatefulSet } from '../../types/apps.ts';
 import type { CronJob } from '../../types/batch.ts';
 import type { PersistentVolumeClaim } from '../../types/core/persistent-volume-claim.ts';

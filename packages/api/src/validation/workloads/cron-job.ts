@@ -1,5 +1,5 @@
 import { fieldInvalid, fieldNotSupported, fieldRequired } from '@wherry/apimachinery';
-import { isTimeZone, parseCronSchedule } from '../../logic/cron.ts';
+import { isTimeZone, parseCronSchedule } from '../../logic/upstream/cron.ts';
 import type { CronJob, CronJobSpec } from '../../types/batch.ts';
 import { validateNonNegative, validateRequiredEnum, type FieldErrors } from '../rules.ts';
 import { validateJobSpec } from './job.ts';

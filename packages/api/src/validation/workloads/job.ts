@@ -7,7 +7,7 @@ import {
   isDns1123Label,
   matchesLabelSelector,
 } from '@wherry/apimachinery';
-import { getCondition } from '../../logic/conditions.ts';
+import { getCondition } from '../../logic/upstream/conditions.ts';
 import type { Job, JobSpec } from '../../types/batch.ts';
 import type { PodTemplateSpec } from '../../types/core/pod.ts';
 import { validateImmutable, validateLabelSelector } from '../metadata.ts';

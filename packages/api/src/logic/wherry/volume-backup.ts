@@ -1,5 +1,5 @@
-import type { Node } from '../types/core/node.ts';
-import type { PersistentVolume } from '../types/core/persistent-volume.ts';
+import type { Node } from '../../types/core/node.ts';
+import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
 
 /** Annotation of a PersistentVolume: the time of the latest backup that contains its data, in RFC 3339. */
 export const lastBackupAnnotation = 'backup.wherry.io/last-time';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PodTemplateSpec } from '../types/core/pod.ts';
+import type { PodTemplateSpec } from '../../types/core/pod.ts';
 import { samePodTemplate } from './pod-template-hash.ts';
 
 function withSelector(labelSelector: object | undefined): PodTemplateSpec {

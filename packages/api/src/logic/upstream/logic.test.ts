@@ -1,6 +1,6 @@
 import { decode } from '@wherry/apimachinery';
 import { describe, expect, test } from 'vitest';
-import { Pod } from '../types/core/pod.ts';
+import { Pod } from '../../types/core/pod.ts';
 import { isPodActive, isPodAvailable, isPodReady, isPodTerminal } from './conditions.ts';
 import { podLimits, podQosClass, podRequests, withResourcesDuringResize } from './pod-requests.ts';
 import { podTemplateHash, samePodTemplate } from './pod-template-hash.ts';

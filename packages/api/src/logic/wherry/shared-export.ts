@@ -1,7 +1,7 @@
 import { isMap } from '@wherry/apimachinery';
 import { formatIp, parseIp } from '@wherry/basics/ip';
-import type { Node } from '../types/core/node.ts';
-import type { Service } from '../types/core/service.ts';
+import type { Node } from '../../types/core/node.ts';
+import type { Service } from '../../types/core/service.ts';
 
 /** The names by which the add-on `shared` and the kubelets exchange the state of its NFS export. */
 export const sharedExport = {

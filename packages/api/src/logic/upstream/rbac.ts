@@ -1,4 +1,4 @@
-import type { Subject } from '../types/rbac.ts';
+import type { Subject } from '../../types/rbac.ts';
 
 // The matching of RBAC rules and subjects. This module loads no schemas, so that commands start quickly.
 

@@ -1,6 +1,6 @@
 import type { Condition } from '@wherry/apimachinery';
-import type { Pod } from '../types/core/pod.ts';
-import type { PodDisruptionBudgetStatus } from '../types/policy.ts';
+import type { Pod } from '../../types/core/pod.ts';
+import type { PodDisruptionBudgetStatus } from '../../types/policy.ts';
 
 export function getCondition<C extends { type: string }>(
   conditions: readonly C[] | undefined,

@@ -1,6 +1,6 @@
-import type { Secret } from '../types/core/config.ts';
-import type { PersistentVolume } from '../types/core/persistent-volume.ts';
-import type { Pod } from '../types/core/pod.ts';
+import type { Secret } from '../../types/core/config.ts';
+import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
+import type { Pod } from '../../types/core/pod.ts';
 
 /**
  * Constants of `wherry volume move`. The command records each step in the PersistentVolume, and gives tasks to the two

@@ -1,4 +1,4 @@
-import type { PersistentVolume } from '../types/core/persistent-volume.ts';
+import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
 
 /** The annotation by which a kubelet leaves the attachment of volumes to the controller-manager. */
 export const controllerManagedAttachAnnotation = 'volumes.kubernetes.io/controller-managed-attach-detach';

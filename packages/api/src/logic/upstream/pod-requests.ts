@@ -6,9 +6,9 @@ import {
   quantityValue,
   type Quantity,
 } from '@wherry/apimachinery';
-import type { Container } from '../types/core/container.ts';
-import type { PodStatus } from '../types/core/pod-status.ts';
-import type { Pod } from '../types/core/pod.ts';
+import type { Container } from '../../types/core/container.ts';
+import type { PodStatus } from '../../types/core/pod-status.ts';
+import type { Pod } from '../../types/core/pod.ts';
 
 /** The resources of a pod. `other` holds all further resources by name: huge pages in bytes, and extended resources. */
 export interface PodResources {

@@ -1,6 +1,6 @@
-import type { Node } from '../types/core/node.ts';
-import type { PersistentVolume } from '../types/core/persistent-volume.ts';
-import type { StorageClass } from '../types/storage.ts';
+import type { Node } from '../../types/core/node.ts';
+import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
+import type { StorageClass } from '../../types/storage.ts';
 import { matchesNodeSelectorTerm } from './scheduling.ts';
 
 export function nodeReachesVolume(node: Node, { spec }: PersistentVolume): boolean {

@@ -1,5 +1,5 @@
 import { formatQuantity, quantityFromMilliValue, quantityFromValue } from '@wherry/apimachinery';
-import type { PodSpec } from '../types/core/pod.ts';
+import type { PodSpec } from '../../types/core/pod.ts';
 import { podLimits, podRequests } from './pod-requests.ts';
 
 /** Returns the requests or limits of all containers together, for a comparison with those of the pod (spec.resources). */

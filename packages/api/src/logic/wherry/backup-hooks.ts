@@ -1,5 +1,5 @@
-import type { Pod } from '../types/core/pod.ts';
-import { isPodTerminal } from './conditions.ts';
+import type { Pod } from '../../types/core/pod.ts';
+import { isPodTerminal } from '../upstream/conditions.ts';
 
 /**
  * Backup hooks are commands that run in a pod before and after its volumes are saved. The kubelet runs them for

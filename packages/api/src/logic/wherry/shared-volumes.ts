@@ -1,5 +1,5 @@
-import type { PersistentVolume } from '../types/core/persistent-volume.ts';
-import { volumeAnnotations } from './volume-binding.ts';
+import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
+import { volumeAnnotations } from '../upstream/volume-binding.ts';
 
 /**
  * Constants of shared volumes, which are folders on an NFS export. The controller-manager creates and deletes the

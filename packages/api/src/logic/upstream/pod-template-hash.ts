@@ -1,5 +1,5 @@
 import { decode, semanticEqual } from '@wherry/apimachinery';
-import { PodTemplateSpec } from '../types/core/pod.ts';
+import { PodTemplateSpec } from '../../types/core/pod.ts';
 
 /**
  * Upstream's alphabet for generated names. It has no vowels, so that no words arise, and no characters that look alike.

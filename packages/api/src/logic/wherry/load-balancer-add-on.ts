@@ -1,8 +1,8 @@
 // The installer of add-ons gives the add-on `load-balancer` no replicas while it has no work. A controller starts it.
 
-import type { Deployment } from '../types/apps.ts';
-import type { Node } from '../types/core/node.ts';
-import type { Service } from '../types/core/service.ts';
+import type { Deployment } from '../../types/apps.ts';
+import type { Node } from '../../types/core/node.ts';
+import type { Service } from '../../types/core/service.ts';
 import { addOnNames } from './add-ons.ts';
 import { isOwnLoadBalancerClass, isUninitialized, loadBalancer } from './load-balancer.ts';
 

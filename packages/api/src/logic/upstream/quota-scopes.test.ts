@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Pod, PodSpec } from '../types/core/pod.ts';
-import type { ResourceQuotaSpec } from '../types/core/quota.ts';
+import type { Pod, PodSpec } from '../../types/core/pod.ts';
+import type { ResourceQuotaSpec } from '../../types/core/quota.ts';
 import { quotaScopesMatch } from './quota.ts';
 
 const container = { name: 'c', image: 'i' };

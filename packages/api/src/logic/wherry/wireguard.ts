@@ -1,5 +1,5 @@
 import { addressAt, formatIp, parseCidr } from '@wherry/basics/ip';
-import type { Node } from '../types/core/node.ts';
+import type { Node } from '../../types/core/node.ts';
 
 /** Names that the parts of a cluster with the pod network backend `wireguard` share. */
 export const wireguard = {

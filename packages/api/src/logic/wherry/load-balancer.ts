@@ -1,5 +1,5 @@
-import type { Node } from '../types/core/node.ts';
-import type { Service } from '../types/core/service.ts';
+import type { Node } from '../../types/core/node.ts';
+import type { Service } from '../../types/core/service.ts';
 
 /**
  * Names that the cloud-controller-manager and kube-proxy share. The cloud-controller-manager assigns addresses to

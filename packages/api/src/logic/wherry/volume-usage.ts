@@ -1,9 +1,9 @@
 // These functions need none of the schemas, so a browser can load them as `@wherry/api/volume-usage`.
-import type { Node } from '../types/core/node.ts';
-import type { PersistentVolume } from '../types/core/persistent-volume.ts';
-import { readyCondition } from './conditions.ts';
+import type { Node } from '../../types/core/node.ts';
+import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
+import { readyCondition } from '../upstream/conditions.ts';
 import { localPath } from './local-path.ts';
-import { volumeAnnotations } from './volume-binding.ts';
+import { volumeAnnotations } from '../upstream/volume-binding.ts';
 import { volumeFoldersPath, type VolumeFolder } from './volume-folders.ts';
 
 export interface NodeFolder extends VolumeFolder {

@@ -1,5 +1,5 @@
 // Compares a PersistentVolume with the disks. After a restore, the store can be older than they are.
-import type { PersistentVolume } from '../types/core/persistent-volume.ts';
+import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
 import { localPath } from './local-path.ts';
 import { staleNodesOf, volumeMoveOf } from './volume-move.ts';
 import { localPathNodeOf, usedVolumesOf, type NodeFolder, type NodeFolders } from './volume-usage.ts';

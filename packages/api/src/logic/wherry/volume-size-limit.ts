@@ -1,5 +1,5 @@
-import type { PersistentVolume } from '../types/core/persistent-volume.ts';
-import type { StorageClass } from '../types/storage.ts';
+import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
+import type { StorageClass } from '../../types/storage.ts';
 
 /** Parameter of a local-path class: "true" or "false". */
 export const enforceSizeParameter = 'enforceSize';

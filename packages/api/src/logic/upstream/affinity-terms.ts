@@ -6,8 +6,8 @@ import {
   type Labels,
   type LabelSelector,
 } from '@wherry/apimachinery';
-import type { Pod } from '../types/core/pod.ts';
-import type { PodAffinityTerm, WeightedPodAffinityTerm } from '../types/core/scheduling.ts';
+import type { Pod } from '../../types/core/pod.ts';
+import type { PodAffinityTerm, WeightedPodAffinityTerm } from '../../types/core/scheduling.ts';
 
 export interface AffinityTerm {
   readonly topologyKey: string;

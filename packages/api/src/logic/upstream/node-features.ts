@@ -1,6 +1,6 @@
 import { semanticEqual } from '@wherry/apimachinery';
-import type { Node } from '../types/core/node.ts';
-import type { Pod, PodSpec } from '../types/core/pod.ts';
+import type { Node } from '../../types/core/node.ts';
+import type { Pod, PodSpec } from '../../types/core/pod.ts';
 import { isSidecar } from './pod-requests.ts';
 
 const restartAllContainers = 'RestartAllContainersOnContainerExits';

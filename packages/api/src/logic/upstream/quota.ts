@@ -6,12 +6,12 @@ import {
   type KubeObject,
   type Quantity,
 } from '@wherry/apimachinery';
-import type { Resource } from '../resource.ts';
-import type { Container } from '../types/core/container.ts';
-import type { PersistentVolumeClaim } from '../types/core/persistent-volume-claim.ts';
-import type { Pod } from '../types/core/pod.ts';
-import type { ResourceQuotaSpec, ScopedResourceSelectorRequirement } from '../types/core/quota.ts';
-import type { Service } from '../types/core/service.ts';
+import type { Resource } from '../../resource.ts';
+import type { Container } from '../../types/core/container.ts';
+import type { PersistentVolumeClaim } from '../../types/core/persistent-volume-claim.ts';
+import type { Pod } from '../../types/core/pod.ts';
+import type { ResourceQuotaSpec, ScopedResourceSelectorRequirement } from '../../types/core/quota.ts';
+import type { Service } from '../../types/core/service.ts';
 import { isPodTerminal } from './conditions.ts';
 import { podLimits, podQosClass, podRequests, resourceQuantities, withResourcesDuringResize } from './pod-requests.ts';
 import { storageClassOf } from './volume-binding.ts';

@@ -1,9 +1,9 @@
 import { compareQuantities, matchesLabelSelector, type ObjectMeta } from '@wherry/apimachinery';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
-import type { PersistentVolumeClaim } from '../types/core/persistent-volume-claim.ts';
-import type { PersistentVolume } from '../types/core/persistent-volume.ts';
-import type { Pod } from '../types/core/pod.ts';
-import type { Volume } from '../types/core/volume.ts';
+import type { PersistentVolumeClaim } from '../../types/core/persistent-volume-claim.ts';
+import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
+import type { Pod } from '../../types/core/pod.ts';
+import type { Volume } from '../../types/core/volume.ts';
 
 /** Annotations by which the volume controller, the scheduler and provisioners coordinate. */
 export const volumeAnnotations = {

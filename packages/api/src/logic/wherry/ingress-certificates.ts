@@ -1,6 +1,6 @@
 /** The rules and records of ACME certificates, which their controller, `wherry addon` and `wherry why` share. */
-import type { ConfigMap } from '../types/core/config.ts';
-import type { Ingress } from '../types/networking.ts';
+import type { ConfigMap } from '../../types/core/config.ts';
+import type { Ingress } from '../../types/networking.ts';
 
 export const ingressCertificates = {
   namespace: 'kube-system',

@@ -1,6 +1,6 @@
-import type { Node } from '../types/core/node.ts';
-import type { Pod } from '../types/core/pod.ts';
-import type { NodeSelectorRequirement, NodeSelectorTerm, Taint, Toleration } from '../types/core/scheduling.ts';
+import type { Node } from '../../types/core/node.ts';
+import type { Pod } from '../../types/core/pod.ts';
+import type { NodeSelectorRequirement, NodeSelectorTerm, Taint, Toleration } from '../../types/core/scheduling.ts';
 
 /** Whether a node matches both the nodeSelector and the required node affinity of a pod. */
 export function matchesNodeAffinity({ spec }: Pick<Pod, 'spec'>, node: Node): boolean {

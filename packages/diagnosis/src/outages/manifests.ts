@@ -1,7 +1,7 @@
 // Explains the outages that a manifest causes. The real cluster does not have its objects yet, so no advice is a command.
 import type { DaemonSet, Deployment } from '@wherry/api';
 import { formatLabels, type KubeObject } from '@wherry/apimachinery';
-import { stopFirstCommands } from '../checks/rollouts.ts';
+import { stopFirstCommands } from '../checks/workloads/rollouts.ts';
 import { workloadKinds } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
 import type { Reason } from '../reasons.ts';

@@ -2,7 +2,7 @@
 import type { PodSpec } from '@wherry/api';
 import { matchesNodeAffinity } from '@wherry/api/pod-logic';
 import { formatLabels, matchesLabelSelector } from '@wherry/apimachinery';
-import { excludeNodes, type Exclusion } from '../checks/node-rules.ts';
+import { excludeNodes, type Exclusion } from '../checks/scheduling/node-rules.ts';
 import { formatRef, type Finding } from '../finding.ts';
 import { note, onlyIf } from '../repairs/commands.ts';
 import { preferAntiAffinity, preferNodeAffinity } from '../repairs/placement.ts';

@@ -3,7 +3,7 @@ import type { Deployment, Pod, ReplicationController, TopologySpreadConstraint }
 import { toleratesTaint } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
-import { stopFirstCommands } from '../checks/rollouts.ts';
+import { stopFirstCommands } from '../checks/workloads/rollouts.ts';
 import { keyOf } from '../finding.ts';
 import { commandOn, note, onlyIf } from '../repairs/commands.ts';
 import { withDataWarnings } from '../repairs/data-warnings.ts';

@@ -1,7 +1,7 @@
 // A new template starts a rollout in the real cluster, which must neither block itself nor add a second writer.
 import type { DaemonSet, Deployment, PodSpec, TopologySpreadConstraint } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
-import { stopFirstCommands } from '../checks/rollouts.ts';
+import { stopFirstCommands } from '../checks/workloads/rollouts.ts';
 import { note, onlyIf, replaceCommand } from '../repairs/commands.ts';
 import { withReplacement } from '../repairs/old-pods.ts';
 import { allContainers, patchPodsCommands, podSpecOf } from '../repairs/pod-templates.ts';

@@ -1,7 +1,7 @@
 import type { PodSpec } from '@wherry/api';
 import { nodeReachesVolume } from '@wherry/api/pod-logic';
 import { shellWord } from '@wherry/basics/shell-word';
-import { excludeNodes, nodesThatFit } from '../checks/node-rules.ts';
+import { excludeNodes, nodesThatFit } from '../checks/scheduling/node-rules.ts';
 import { note, onlyIf } from '../repairs/commands.ts';
 import { localClaimOf, volumeCommand, volumesByName, type LocalClaim } from '../repairs/local-volumes.ts';
 import { allContainers } from '../repairs/pod-templates.ts';

@@ -1,0 +1,136 @@
+import type { Pod } from '@wherry/api';
+import { damagedImageMessage, imageBuildCommand, ownImageName } from '@wherry/api/pod-logic';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
+import type { ClusterView } from '../../cluster-view.ts';
+import { faultOf, type Fault } from '../../finding.ts';
+import type { Reason } from '../../reasons.ts';
+import { commandOn, isObjectName, kubectl, note } from '../../repairs/commands.ts';
+import { editPodsCommands, patchPodsCommands, setPodsCommands } from '../../repairs/pod-templates.ts';
+import { titleOf } from '../../wording.ts';
+import { containersOf } from '../pod-state.ts';
+
+interface PullProblem {
+  readonly pattern: RegExp;
+  readonly reason: Reason;
+  /** Continues a sentence whose subject is the image. */
+  readonly message: string;
+}
+
+/** The first pattern that matches the state of a container gives the reason and the message. */
+const problems: readonly PullProblem[] = [
+  { pattern: /^InvalidImageName/, reason: 'InvalidImageName', message: 'is not a valid name of an image' },
+  { pattern: /^ImageInspectError/, reason: 'ImagePull', message: 'cannot be inspected by the runtime of the node' },
+  {
+    pattern: /^ErrImageNeverPull/,
+    reason: 'ImageNotOnNode',
+    message: 'is not on the node, and the pull policy Never forbids a pull',
+  },
+  { pattern: /no match(ing manifest)? for/, reason: 'ImagePull', message: 'is not built for the platform of the node' },
+  {
+    pattern: /toomanyrequests|429/,
+    reason: 'ImagePull',
+    message: 'cannot be pulled now, because the registry limits the number of pulls',
+  },
+  {
+    pattern: /does not exist or may require/,
+    reason: 'ImageNotFound',
+    message: 'does not exist, or its registry requires a login',
+  },
+  {
+    pattern: /unauthorized|denied|no basic auth|401|403/i,
+    reason: 'RegistryLogin',
+    message: 'cannot be pulled without a valid login',
+  },
+  {
+    pattern: /refused|no such host|timeout|timed out|unreachable|misbehaving|x509|tls:/i,
+    reason: 'RegistryUnreachable',
+    message: 'cannot be pulled, because the node cannot reach its registry',
+  },
+  { pattern: /not found|unknown|404/i, reason: 'ImageNotFound', message: 'does not exist in its registry' },
+];
+const otherProblem = { reason: 'ImagePull', message: 'cannot be pulled' } as const;
+const waitingReasons = new Set([
+  'ErrImagePull',
+  'ImagePullBackOff',
+  'ErrImageNeverPull',
+  'InvalidImageName',
+  'ImageInspectError',
+]);
+const ownImageMessage = 'is not on the node, and images under wherry/ are never pulled';
+
+export function* checkImages(view: ClusterView, pod: Pod): Iterable<Fault> {
+  for (const { container, status } of containersOf(pod)) {
+    const { reason: state = '', message: stateMessage = '' } = status.state?.waiting ?? {};
+    if (!waitingReasons.has(state)) continue;
+    const { name, image = '' } = container;
+    // Older kubelets have the registry's answer only in the event.
+    const event = view.lastEvent(pod, 'Failed', (one) => one.message?.includes(`pull image "${image}"`) === true);
+    const detail = event?.message ?? stateMessage;
+    const searched = `${state} ${detail.replaceAll(image, '')}`;
+    const { reason, message } = problems.find(({ pattern }) => pattern.test(searched)) ?? otherProblem;
+    const top = view.topOf(pod);
+    const isOwn = reason === 'ImageNotOnNode' && ownImageName(image) !== undefined;
+    const build = imageBuildCommand(image);
+    const isLost = isOwn && build !== undefined;
+    const change = reason === 'RegistryLogin' ? loginCommands(view, pod) : imageCommands(view, pod, name);
+    const restore = `${note(`As root on the node ${pod.spec.nodeName}, build the image:`)}\n${build}`;
+    yield faultOf(pod, {
+      reason,
+      part: isLost ? `${name} ${pod.spec.nodeName}` : name,
+      cause: `Container ${name} of ${titleOf(top)} cannot start: the image ${image} ${isOwn ? ownImageMessage : message}.`,
+      evidence: [`${state}: ${detail}`, ...(/Login|NotFound/.test(reason) ? describePullSecrets(view, pod) : [])],
+      repair: isLost ? restore : change,
+    });
+  }
+}
+
+/** A damaged image explains all other faults of its pod. */
+export function findDamagedImage(view: ClusterView, pod: Pod): Fault | undefined {
+  for (const { container, status } of containersOf(pod)) {
+    const { name, image = '' } = container;
+    const { reason, message } = status.state?.waiting ?? status.state?.terminated ?? {};
+    if (!message?.startsWith(damagedImageMessage)) continue;
+    const node = pod.spec.nodeName;
+    const advice = `As root on the node ${node}, remove the image. If no registry has it, load it again afterwards:`;
+    return faultOf(pod, {
+      reason: 'ImageDamaged',
+      part: `${name} ${node}`,
+      cause: `Container ${name} of ${titleOf(view.topOf(pod))} cannot run: the image ${image} is damaged on the node ${node}, for example by a power cut.`,
+      evidence: [`${reason}: ${message}`],
+      repair: `${note(advice)}\nwherry maintain --remove-damaged-images`,
+    });
+  }
+  return undefined;
+}
+
+function imageCommands(view: ClusterView, pod: Pod, container: string): string {
+  const top = view.topOf(pod);
+  const change = `${container}=IMAGE`;
+  // The image is one of the few fields of a pod that can be updated.
+  return top.kind === 'Pod' && !controllerOf(top)
+    ? commandOn('set image', top, change)
+    : setPodsCommands(top, 'image', [change]);
+}
+
+function loginCommands(view: ClusterView, pod: Pod): string {
+  const name = pod.spec.imagePullSecrets?.[0]?.name;
+  if (name !== undefined && !isObjectName(name)) return editPodsCommands(view.topOf(pod), 'correct imagePullSecrets');
+  const login = ['--docker-server=REGISTRY', '--docker-username=USER', '--docker-password=PASSWORD'];
+  const { namespace } = pod.metadata;
+  // Other pods may need a Secret that exists, so it is not replaced.
+  let unused = name ?? 'registry';
+  for (let count = 2; view.get('Secret', unused, namespace); count++) unused = `registry-${count}`;
+  const create = kubectl(namespace, 'create', 'secret', 'docker-registry', unused, ...login);
+  if (unused === name) return create;
+  const add = patchPodsCommands(view.topOf(pod), `add the Secret ${unused} to imagePullSecrets`, (spec) => {
+    spec.imagePullSecrets = [...(pod.spec.imagePullSecrets ?? []), { name: unused }];
+  });
+  return `${create}\n${add}`;
+}
+
+function describePullSecrets(view: ClusterView, { metadata, spec }: Pod): string[] {
+  return (spec.imagePullSecrets ?? []).map(
+    ({ name = '' }) =>
+      `Its imagePullSecrets name the Secret ${name}${view.isMissing('Secret', name, metadata.namespace) ? ', which does not exist in this namespace' : ''}.`,
+  );
+}

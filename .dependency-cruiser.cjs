@@ -1,7 +1,7 @@
 /** The allowed imports between packages (ARCHITECTURE.md). `from` may import the packages listed here and no others. */
 const ladder = {
   basics: [],
-  'build-info': [],
+  host: [],
   apimachinery: [],
   api: ['apimachinery'],
   cel: ['apimachinery'],
@@ -14,21 +14,19 @@ const ladder = {
   'api-commands': ['kubectl', 'diagnosis', 'command-line', 'client', 'api', 'apimachinery'],
   rehearsal: ['diagnosis', 'bundle', 'client', 'api', 'apimachinery'],
   raft: [],
-  store: ['raft'],
+  store: ['raft', 'host'],
   pki: [],
-  daemon: ['tracing'],
+  daemon: ['tracing', 'host'],
   tracing: ['grpc'],
-  'node-iptables': [],
-  nftables: [],
+  'node-iptables': ['host'],
+  nftables: ['host'],
   streaming: [],
-  grpc: [],
-  cri: ['grpc'],
-  'kubelet-plugins': ['grpc'],
+  grpc: ['host'],
   cni: [],
   shell: [],
   bundle: ['pki'],
 };
-const others = (allowed) => `^packages/(?!(basics|build-info|${allowed.join('|')})/)`;
+const others = (allowed) => `^packages/(?!(basics|${allowed.join('|')})/)`;
 
 /**
  * The layers of the apiserver (apps/apiserver/README.md). A layer may import those below it in this list. The files in
@@ -142,7 +140,7 @@ module.exports = {
     {
       name: 'apps-do-not-import-apps',
       severity: 'error',
-      from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|playground|site|npm-package|compose)/' },
+      from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|rehearse|check-operator|playground|site|npm-package|compose)/' },
       to: { path: '^apps/', pathNot: '^apps/$1/' },
     },
     {
@@ -205,7 +203,7 @@ module.exports = {
       name: 'only-the-cri-runtime-and-plugins-import-grpc',
       severity: 'error',
       from: { path: kubelet, pathNot: `${kubelet}(runtime/cri|plugins|volumes/csi|testing)/` },
-      to: { path: '^packages/(cri|grpc|kubelet-plugins)/' },
+      to: { path: '^packages/grpc/' },
     },
     {
       name: 'only-the-composition-root-chooses-the-runtime',
@@ -240,7 +238,7 @@ module.exports = {
       from: {
         path: '^(apps|packages|test)/',
         pathNot: [
-          '^(apps/apiserver|apps/kubelet/src/static-pods|apps/standalone/src/rehearse/copy|packages/api)/',
+          '^(apps/apiserver|apps/kubelet/src/static-pods|apps/rehearse/src/copy|packages/api)/',
           'fields/pod-fields\\.test\\.ts$',
         ],
       },
@@ -249,8 +247,8 @@ module.exports = {
     {
       name: 'only-the-apiserver-touches-the-store',
       severity: 'error',
-      comment: 'standalone, the composition root, opens one and hands it to the apiserver.',
-      from: { path: '^apps/', pathNot: '^apps/(apiserver|wherry|compose|standalone)/' },
+      comment: 'The apps that run a cluster in their own process open one, and hand it to the apiserver.',
+      from: { path: '^apps/', pathNot: '^apps/(apiserver|wherry|compose|standalone|rehearse|check-operator)/' },
       to: { path: '^packages/store/' },
     },
     {
@@ -267,7 +265,7 @@ module.exports = {
       name: 'no-io-in-api-and-apimachinery',
       severity: 'error',
       from: {
-        path: '^packages/((api|apimachinery|network-policy|scheduling)/src/|basics/src/(ip|duration|pem|varint)\\.ts)',
+        path: '^packages/((api|apimachinery|network-policy|scheduling)/src/|basics/src/(ip|duration|kubernetes-version|pem|varint)\\.ts)',
         pathNot: '\\.test\\.ts$',
       },
       to: { dependencyTypes: ['core'] },
@@ -276,7 +274,7 @@ module.exports = {
       name: 'no-io-through-basics',
       severity: 'error',
       from: { path: '^packages/(api|apimachinery|network-policy|scheduling)/src/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^packages/basics/', pathNot: '/(ip|duration|pem|varint)\\.ts$' },
+      to: { path: '^packages/basics/', pathNot: '/(ip|duration|kubernetes-version|pem|varint)\\.ts$' },
     },
     {
       name: 'tracing-is-loaded-only-if-it-is-on',

@@ -3,4 +3,4 @@ FROM node:24-bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends xfsprogs && rm -rf /var/lib/apt/lists/*
 WORKDIR /wherry
 COPY . .
-RUN npm ci --omit=dev --ignore-scripts --workspace=packages/client --workspace=packages/kubelet-plugins
+RUN npm ci --omit=dev --ignore-scripts --workspace=packages/client --workspace=packages/grpc

@@ -1,7 +1,7 @@
 // The controller service changes the pool, and never touches a node. One process in the cluster serves it.
 import { existsSync, rmSync, statSync } from 'node:fs';
 import { type Decoded, GrpcError, type Handlers } from '@wherry/grpc';
-import type { volumeCapability } from '@wherry/kubelet-plugins/csi';
+import type { volumeCapability } from '@wherry/grpc/kubelet-plugins/csi';
 import {
   claimRecord,
   findDisk,

@@ -6,7 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { quantityValue, tryParseQuantity } from '@wherry/apimachinery';
 import { runProgram } from '@wherry/basics';
 import { type Decoded, GrpcError, type Handlers } from '@wherry/grpc';
-import type { nodeService } from '@wherry/kubelet-plugins/csi';
+import type { nodeService } from '@wherry/grpc/kubelet-plugins/csi';
 import {
   findDisk,
   isId,

@@ -1,6 +1,6 @@
 // The services that sidecars call, with the fields that this driver uses. The numbers are those of CSI's csi.proto.
 import { bool, enumeration, field, int32, int64, message, method, repeated, string, stringMap } from '@wherry/grpc';
-import { capacityRange, topology, volumeCapability } from '@wherry/kubelet-plugins/csi';
+import { capacityRange, topology, volumeCapability } from '@wherry/grpc/kubelet-plugins/csi';
 
 const serviceType = enumeration('Type', ['UNKNOWN', 'CONTROLLER_SERVICE', 'VOLUME_ACCESSIBILITY_CONSTRAINTS']);
 const expansionType = enumeration('Type', ['UNKNOWN', 'ONLINE']);

@@ -9,7 +9,7 @@ import {
   devicePluginService,
   devicePluginVersion,
   deviceRegistrationService,
-} from '@wherry/kubelet-plugins/devices';
+} from '@wherry/grpc/kubelet-plugins/devices';
 
 const resourceName = 'example.com/dice';
 const endpoint = 'dice.sock';

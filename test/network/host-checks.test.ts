@@ -1,7 +1,7 @@
 import { execSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
-import { waitForLink } from '@wherry/basics';
 import type { Logger } from '@wherry/daemon';
+import { waitForLink } from '@wherry/host';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { findNodeAddresses } from '../../apps/kubelet/src/node/node-addresses.ts';
 import { checkFirewall } from '../../apps/wherry/src/checks/host/check-firewall.ts';

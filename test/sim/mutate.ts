@@ -100,7 +100,7 @@ function copySource(): string {
   }
   for (const name of ['raft', 'store']) symlinkSync(join(copy, 'packages', name), join(modules, '@wherry', name));
   symlinkSync(join(copy, 'test/harness'), join(modules, '@wherry/harness'));
-  symlinkSync(join(root, 'packages/basics'), join(modules, '@wherry/basics'));
+  for (const name of ['basics', 'host']) symlinkSync(join(root, 'packages', name), join(modules, '@wherry', name));
   return copy;
 }
 

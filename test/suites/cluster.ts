@@ -103,7 +103,7 @@ export const clusterSuites: readonly Suite[] = [
     level: 'all',
     minutes: 11,
     files: 'test/cluster/dashboard/!(objects|real-cluster).test.ts',
-    covers: ['apps/{dashboard,standalone}'],
+    covers: ['apps/{dashboard,rehearse,standalone}'],
     ...inBrowser,
     withoutRoot: true,
   },
@@ -120,7 +120,7 @@ export const clusterSuites: readonly Suite[] = [
     level: 'core',
     minutes: 1,
     files: 'test/cluster/dashboard/playground/basics.test.ts',
-    covers: ['apps/{playground,dashboard,standalone}'],
+    covers: ['apps/{playground,dashboard,rehearse,standalone}'],
     ...inTab,
   },
   {
@@ -128,7 +128,7 @@ export const clusterSuites: readonly Suite[] = [
     level: 'all',
     minutes: 5,
     files: 'test/cluster/dashboard/playground/!(basics).test.ts',
-    covers: ['apps/{playground,dashboard,standalone}'],
+    covers: ['apps/{playground,dashboard,rehearse,standalone}'],
     ...inTab,
   },
   {
@@ -199,7 +199,8 @@ export const clusterSuites: readonly Suite[] = [
     minutes: 10,
     files: 'test/cluster/rehearse/!(*.integration).test.ts',
     covers: [
-      '{apps/standalone/src,apps/wherry/src/commands}/rehearse',
+      'apps/rehearse/src',
+      'apps/wherry/src/commands/rehearse',
       'packages/{rehearsal,diagnosis/src/outages}',
       'docs/rehearse{,.md}',
     ],
@@ -211,7 +212,7 @@ export const clusterSuites: readonly Suite[] = [
     level: 'all',
     minutes: 25,
     files: 'test/cluster/rehearse/real/*.test.ts',
-    covers: ['apps/standalone/src/rehearse', 'test/cluster/rehearse/truth'],
+    covers: ['apps/rehearse/src', 'test/cluster/rehearse/truth'],
   },
   {
     name: 'rehearse-upstream',
@@ -243,7 +244,7 @@ export const clusterSuites: readonly Suite[] = [
     minutes: 14,
     files: 'test/cluster/check-operator/!(*.integration).test.ts',
     covers: [
-      'apps/standalone',
+      'apps/{check-operator,standalone}',
       'apps/apiserver/src/pipeline',
       'apps/wherry/src/commands/launch',
       'docs/checking-operators{,.md}',

@@ -10,7 +10,7 @@ export const installSuites: readonly Suite[] = [
     level: 'core',
     minutes: 3,
     files: ['scripts/package-test'],
-    covers: ['apps/{npm-package,standalone}', 'package*.json'],
+    covers: ['apps/{check-operator,npm-package,standalone}', 'package*.json'],
     withoutRoot: true,
   },
   {

@@ -18,7 +18,7 @@ export const nodeSuites: readonly Suite[] = [
     level: 'all',
     minutes: 6,
     files: 'test/node/kubelet/!(our-cli-*|local-devices|static-pods|shutdown).test.ts',
-    covers: ['apps/kubelet/src/runtime', 'packages/cri'],
+    covers: ['apps/kubelet/src/runtime', 'packages/grpc/src/cri'],
     ...onRuntime('containerd-2.1'),
   },
   {
@@ -34,7 +34,7 @@ export const nodeSuites: readonly Suite[] = [
     level: 'all',
     minutes: 5,
     files: 'test/node/runtimes/{contract,cri-messages,containerd-node}.test.ts',
-    covers: ['apps/kubelet/src/{runtime,images}', 'packages/cri'],
+    covers: ['apps/kubelet/src/{runtime,images}', 'packages/grpc/src/cri'],
     programs: [...containerd, 'cri-api.proto', 'runc', 'openssl'],
   },
   {
@@ -68,7 +68,7 @@ export const nodeSuites: readonly Suite[] = [
     level: 'all',
     minutes: 1,
     files: 'test/node/plugins/{device-plugin,messages}.test.ts',
-    covers: ['apps/kubelet/src/plugins', 'packages/kubelet-plugins'],
+    covers: ['apps/kubelet/src/plugins', 'packages/grpc/src/kubelet-plugins'],
     programs: ['kube-apiserver'],
   },
   {

@@ -1,6 +1,7 @@
 import { networkInterfaces } from 'node:os';
-import { familyOf, formatIp, joinHostPort, parseIp, unmapIp, waitForLink, isLoopback } from '@wherry/basics';
+import { familyOf, formatIp, joinHostPort, parseIp, unmapIp, isLoopback } from '@wherry/basics';
 import type { Logger } from '@wherry/daemon';
+import { waitForLink } from '@wherry/host';
 import type { ApiserverOptions } from './options.ts';
 import { ipFamilyOf } from './registry/services/ip-families.ts';
 import { parseServiceRanges, type IpRange } from './registry/services/ip-range.ts';

@@ -1,7 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
-import { retry, waitForLink } from '@wherry/basics';
+import { retry } from '@wherry/basics';
 import { programPath } from '@wherry/bundle/program-path';
+import { waitForLink } from '@wherry/host';
 import {
   appImages,
   createKubeletLink,

@@ -1,6 +1,3 @@
-export { checkOperator } from './check-operator/check-operator.ts';
-export { CheckInputError, type CheckOperatorOptions } from './check-operator/options.ts';
-export type { CheckReport, PlanResult, StateDifference } from './check-operator/report.ts';
 export type { Components } from './cluster/components.ts';
 export type { ClusterOptions, ControllerOptions, NodeOptions } from './cluster/options.ts';
 export type { KubeSchedulerConfiguration, PluginContext, SchedulerPlugin } from '@wherry/scheduler';

@@ -2,7 +2,7 @@ import { csiNodes, type PersistentVolume, type Resource, type VolumeAttachment }
 import type { KubeObject } from '@wherry/apimachinery';
 import type { EventRecorder, Informer, RestClient } from '@wherry/client';
 import type { GrpcClient } from '@wherry/grpc';
-import type { VolumeCapability } from '@wherry/kubelet-plugins/csi';
+import type { VolumeCapability } from '@wherry/grpc/kubelet-plugins/csi';
 import type { controllerService } from '../protocol.ts';
 
 /** The things that the three loops share. */

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { runProgram, writeFileAtomicallySync } from '@wherry/basics';
-import type { BuildInfo } from '@wherry/build-info';
+import type { BuildInfo } from '@wherry/basics/build-info';
 
 /**
  * Returns the result of `build`, or that of an earlier process with the same sources. Each host of a cluster bundles

@@ -1,7 +1,7 @@
 import { cpSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildInfo } from '@wherry/build-info';
+import { buildInfo } from '@wherry/basics/build-info';
 import { build, type BuildOptions, stop } from 'esbuild';
 import { podPrograms, deployFilePath, programPath, licenseNoticesFile } from './program-path.ts';
 import { bundleDashboard } from './bundle-dashboard.ts';

@@ -19,11 +19,9 @@ export function userFacingCommand(url: string = import.meta.url): string {
 
 /** Main files of the programs that are not an app of their own. */
 const mainFiles: Readonly<Record<string, string>> = {
-  'check-operator': 'standalone/src/check-operator/main.ts',
   envtest: 'standalone/src/envtest/main.ts',
   'maintain-if-due': 'wherry/src/maintain-if-due.ts',
   play: 'standalone/src/play/main.ts',
-  rehearse: 'standalone/src/rehearse/main.ts',
   supervise: 'wherry/src/supervise.ts',
 };
 

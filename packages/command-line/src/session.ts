@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { parseExactJson } from '@wherry/apimachinery';
 import { parseDuration } from '@wherry/basics';
-import { kubernetesVersion } from '@wherry/build-info/kubernetes';
+import { kubernetesVersion } from '@wherry/basics/kubernetes-version';
 import type { ClientConfig, LoadedKubeconfig, RestClient, RestRequest } from '@wherry/client';
 import { CliError, throwCollected, UnprefixedError } from './errors.ts';
 import type { Io } from './io.ts';

@@ -1,7 +1,8 @@
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { formatIp, parseIp, readAddressState, unmapIp } from '@wherry/basics';
+import { formatIp, parseIp, unmapIp } from '@wherry/basics';
+import { readAddressState } from '@wherry/host';
 import type { Registry } from 'prom-client';
 import type { FlagValues } from './flags.ts';
 import type { Logger } from './logger.ts';

@@ -1,5 +1,5 @@
-import { buildInfo, describeBuild } from '@wherry/build-info';
-import { kubernetesVersion } from '@wherry/build-info/kubernetes';
+import { buildInfo, describeBuild } from '@wherry/basics/build-info';
+import { kubernetesVersion } from '@wherry/basics/kubernetes-version';
 
 /** Content of /version. Major and minor version are those of the upstream release with the same API. */
 export interface VersionInfo {

@@ -1,4 +1,5 @@
-import { explainNetlinkError, type ProgramError } from '@wherry/basics';
+import type { ProgramError } from '@wherry/basics';
+import { explainNetlinkError } from '@wherry/host';
 
 /**
  * - missing: the program is not installed

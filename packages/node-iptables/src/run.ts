@@ -1,4 +1,5 @@
-import { explainNetlinkError, ProgramError, runProgram } from '@wherry/basics';
+import { ProgramError, runProgram } from '@wherry/basics';
+import { explainNetlinkError } from '@wherry/host';
 import { IptablesError, type IptablesErrorCode } from './errors.ts';
 
 export interface ProgramOptions {

@@ -21,7 +21,7 @@ export interface ProgramOptions {
 const overtimeMs = 30_000;
 
 /**
- * Plays a request in a process of its own (apps/standalone/src/rehearse), which gets no connection to the real cluster.
+ * Plays a request in a process of its own (apps/rehearse), which gets no connection to the real cluster.
  * @throws {Error} with a message for the user
  */
 export async function runRehearsal(

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { readMountTable, shellWord, writeFileAtomicallySync } from '@wherry/basics';
+import { shellWord, writeFileAtomicallySync } from '@wherry/basics';
+import { readMountTable } from '@wherry/host';
 
 /*
  * A missing or empty directory may be the mount point of a missing disk. So its first use puts a mark into it, and a

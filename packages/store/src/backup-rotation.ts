@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { flushFolder, leavingFreeSpace } from '@wherry/basics';
+import { flushFolder } from '@wherry/basics';
+import { leavingFreeSpace } from '@wherry/host';
 import { backupErrorFileName, backupFileName, findBackupsOfMember, findExpiredBackups } from './backup-files.ts';
 import { readOldestValue } from './disk/snapshot.ts';
 

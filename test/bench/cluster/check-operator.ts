@@ -1,4 +1,4 @@
-import { checkOperator } from '@wherry/standalone';
+import { checkOperator } from '@wherry/check-operator';
 import { checkoutRoot } from '../../harness/programs.ts';
 import { duration, median, ratio, type Table } from '../report.ts';
 

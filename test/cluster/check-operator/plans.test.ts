@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { checkOperator, type CheckOperatorOptions } from '@wherry/check-operator';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { checkOperator, type CheckOperatorOptions } from '@wherry/standalone';
 import { checkoutRoot } from '../../harness/programs.ts';
 import { operator, quick } from './subjects.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
+import { checkOperator, type CheckReport } from '@wherry/check-operator';
 import { expect, test } from 'vitest';
-import { checkOperator, type CheckReport } from '@wherry/standalone';
 import { ok } from '../../harness/run.ts';
 import { check, fixture, folderWith, operator, quick } from './subjects.ts';
 

@@ -1,8 +1,8 @@
 import { pods } from '@wherry/api';
 import type { RehearsalReport } from '@wherry/rehearsal/report';
+import { rehearse } from '@wherry/rehearse';
 import { slow } from '@wherry/standalone';
 import { expect, test, vi } from 'vitest';
-import { rehearse } from '../../../apps/standalone/src/rehearse/rehearse.ts';
 import { waitMs } from '../../harness/wait.ts';
 import { deployment, object, service, withSecret } from './parts.ts';
 import { loss, startSource } from './source-cluster.ts';

@@ -6,9 +6,9 @@ import type { KubeObject } from '@wherry/apimachinery';
 import { formatRef } from '@wherry/diagnosis';
 import { manifestWithoutValues, readSource } from '@wherry/rehearsal/read-source';
 import type { Change, Source } from '@wherry/rehearsal/request';
+import { rehearse } from '@wherry/rehearse';
 import { startCluster, type ClusterOptions } from '@wherry/standalone';
 import { onTestFinished } from 'vitest';
-import { rehearse } from '../../../apps/standalone/src/rehearse/rehearse.ts';
 import { runCommand } from '../../../apps/wherry/src/testing/run-command.ts';
 
 export const loss: Change = { action: 'lose', nodes: ['node-0'] };

@@ -1,7 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseMountTable } from '@wherry/basics';
+import { parseMountTable } from '@wherry/host';
 import { unitName } from '../../../apps/wherry/src/daemons/managers/systemd-manager.ts';
 import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
 import { VirtualHost } from '../../../apps/wherry/src/life-cycle/virtual-hosts/virtual-host.ts';

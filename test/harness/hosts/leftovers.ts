@@ -1,4 +1,4 @@
-import { readMountTable } from '@wherry/basics';
+import { readMountTable } from '@wherry/host';
 import { ok } from '../run.ts';
 
 /** Frees the disk space of a folder. Logs stay, so that they can be printed after a failure. */

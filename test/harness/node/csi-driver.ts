@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { clusterRoleBindings, clusterRoles, csiDrivers, csiNodes, serviceAccounts, storageClasses } from '@wherry/api';
 import { manifestDocuments } from '@wherry/client/manifests';
-import { nodeService } from '@wherry/kubelet-plugins/csi';
+import { nodeService } from '@wherry/grpc/kubelet-plugins/csi';
 import { controllerService, identityService } from '../../../examples/csi-loop/protocol.ts';
 import { eventually } from '../wait.ts';
 import type { Cluster } from './cluster.ts';

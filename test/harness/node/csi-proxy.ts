@@ -1,5 +1,5 @@
 import { GrpcClient, GrpcError, GrpcServer, type Handlers, type Methods, type Service } from '@wherry/grpc';
-import type { VolumeCapability } from '@wherry/kubelet-plugins/csi';
+import type { VolumeCapability } from '@wherry/grpc/kubelet-plugins/csi';
 
 type StringMap = Readonly<Record<string, string>>;
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runProgram } from '@wherry/basics';
-import { inspectImage } from '@wherry/cri';
+import { inspectImage } from '@wherry/grpc/cri';
 import { fullImageName } from '../../../apps/kubelet/src/images/registry-address.ts';
 import { Daemon } from '../daemon.ts';
 import { programPath } from '../programs.ts';

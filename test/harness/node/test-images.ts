@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runProgram } from '@wherry/basics';
-import { toLayer, writeImageArchive } from '@wherry/cri';
+import { toLayer, writeImageArchive } from '@wherry/grpc/cri';
 import { createTar } from '../../../apps/kubelet/src/runtime/tar.ts';
 import type { NodeRuntime } from './node-runtime.ts';
 

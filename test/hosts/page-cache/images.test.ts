@@ -2,8 +2,8 @@
 import { createWriteStream, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { librariesOf } from '@wherry/basics/nodejs-files';
-import { layerOfFiles, writeImageArchive } from '@wherry/cri/write-archive';
+import { layerOfFiles, writeImageArchive } from '@wherry/grpc/cri/write-archive';
+import { librariesOf } from '@wherry/host/nodejs-files';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { allIsWell } from '../../harness/hosts/database.ts';
 import type { Host } from '../../harness/hosts/host.ts';

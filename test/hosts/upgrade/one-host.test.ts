@@ -2,7 +2,7 @@
 import { existsSync, globSync, mkdtempSync, realpathSync, renameSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readMountTable } from '@wherry/basics';
+import { readMountTable } from '@wherry/host';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadPeerImage } from '../../harness/hosts/cluster.ts';
 import { HttpLoad } from '../../harness/hosts/load.ts';

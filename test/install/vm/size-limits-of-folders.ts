@@ -7,7 +7,7 @@ import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
 import { enforceSizeAnnotation } from '@wherry/api';
-import { packVolume } from '@wherry/basics/volume-tar';
+import { packVolume } from '@wherry/host/volume-tar';
 import { applySizeLimit, removeSizeLimit } from '../../../apps/kubelet/src/volumes/disk/size-limit.ts';
 import type { TaskContext } from '../../../apps/kubelet/src/volumes/move/move-context.ts';
 import { moveTasks } from '../../../apps/kubelet/src/volumes/move/move-tasks.ts';

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { toLayer, writeImageArchive } from '@wherry/cri';
+import { toLayer, writeImageArchive } from '@wherry/grpc/cri';
 import { condaProgram } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
 

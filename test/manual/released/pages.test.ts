@@ -1,7 +1,7 @@
 // These tests depend on their order: the pages of a version share one cluster.
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { kubernetesVersion } from '@wherry/build-info/kubernetes';
+import { kubernetesVersion } from '@wherry/basics/kubernetes-version';
 import { startCluster, type Cluster } from '@wherry/standalone';
 import { afterAll, beforeAll, test } from 'vitest';
 import { kubectl, wherry } from '../../harness/programs.ts';

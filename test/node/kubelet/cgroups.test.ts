@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { events, nodes, pods, type Pod, type ResourceRequirements } from '@wherry/api';
 import { quantityMilliValue, quantityValue } from '@wherry/apimachinery';
-import { removeRecordedCgroups } from '@wherry/basics';
+import { removeRecordedCgroups } from '@wherry/host';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { cgroupFolder, isCgroupV2 } from '../../../apps/kubelet/src/cgroups/cgroupfs.ts';
 import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nodes, secrets, type Pod, type PodSpec } from '@wherry/api';
-import { toLayer, writeImageArchive } from '@wherry/cri';
+import { toLayer, writeImageArchive } from '@wherry/grpc/cri';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { wherry } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';

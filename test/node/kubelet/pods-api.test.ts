@@ -1,7 +1,7 @@
 import { Pod } from '@wherry/api';
 import { decodeProtobufMessage } from '@wherry/api/protobuf';
 import { GrpcClient } from '@wherry/grpc';
-import { podsService } from '@wherry/kubelet-plugins/pods';
+import { podsService } from '@wherry/grpc/kubelet-plugins/pods';
 import { expect, onTestFinished, test } from 'vitest';
 import { startKubeletNode } from '../../harness/node/kubelet-fixture.ts';
 import { eventually } from '../../harness/wait.ts';

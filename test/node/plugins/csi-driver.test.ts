@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runProgram } from '@wherry/basics';
 import { GrpcClient } from '@wherry/grpc';
-import { nodeService } from '@wherry/kubelet-plugins/csi';
+import { nodeService } from '@wherry/grpc/kubelet-plugins/csi';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { controllerService } from '../../../examples/csi-loop/protocol.ts';
 import { Daemon } from '../../harness/daemon.ts';

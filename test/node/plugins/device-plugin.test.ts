@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Container, type DaemonSet, daemonSets, nodes, type Pod, pods as allPods } from '@wherry/api';
 import { GrpcClient, GrpcError } from '@wherry/grpc';
-import { podResourcesService } from '@wherry/kubelet-plugins/pod-resources';
+import { podResourcesService } from '@wherry/grpc/kubelet-plugins/pod-resources';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { testImage } from '../../harness/node/test-images.ts';

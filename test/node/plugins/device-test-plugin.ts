@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { GrpcServer, type Handlers } from '@wherry/grpc';
-import { devicePluginService } from '@wherry/kubelet-plugins/devices';
-import { registrationService } from '@wherry/kubelet-plugins/registration';
+import { devicePluginService } from '@wherry/grpc/kubelet-plugins/devices';
+import { registrationService } from '@wherry/grpc/kubelet-plugins/registration';
 import { rootDir, type TestNode } from '../../harness/node/node.ts';
 
 export interface TestPlugin extends Disposable {

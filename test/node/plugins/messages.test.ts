@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { field, method, string } from '@wherry/grpc';
 import { differencesToProgram } from '@wherry/grpc/testing';
-import { nodeService } from '@wherry/kubelet-plugins/csi';
-import { devicePluginService, deviceRegistrationService } from '@wherry/kubelet-plugins/devices';
-import { podResourcesService } from '@wherry/kubelet-plugins/pod-resources';
-import { registrationService } from '@wherry/kubelet-plugins/registration';
+import { nodeService } from '@wherry/grpc/kubelet-plugins/csi';
+import { devicePluginService, deviceRegistrationService } from '@wherry/grpc/kubelet-plugins/devices';
+import { podResourcesService } from '@wherry/grpc/kubelet-plugins/pod-resources';
+import { registrationService } from '@wherry/grpc/kubelet-plugins/registration';
 import { describe, expect, test } from 'vitest';
 import { controllerService, identityService } from '../../../examples/csi-loop/protocol.ts';
 import { daemonCommand } from '../../harness/control-plane/control-plane.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { imageService, runtimeService } from '@wherry/cri';
+import { imageService, runtimeService } from '@wherry/grpc/cri';
 import { differencesToPublished } from '@wherry/grpc/testing';
 import { expect, test } from 'vitest';
 import { programPath } from '../../harness/programs.ts';

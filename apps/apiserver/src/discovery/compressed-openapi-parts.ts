@@ -1,6 +1,6 @@
 import type { Resource } from '@wherry/api';
 import { openApiV2, openApiV3 } from '@wherry/api/openapi';
-import { kubernetesVersion } from '@wherry/build-info/kubernetes';
+import { kubernetesVersion } from '@wherry/basics/kubernetes-version';
 import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { compressText, type CompressedText } from './compressed-text.ts';
 import type { OpenApiPart } from './openapi-part.ts';

@@ -1,6 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { checkOnlyRootCanWrite, readTextFile } from '@wherry/basics';
+import { readTextFile } from '@wherry/basics';
+import { checkOnlyRootCanWrite } from '@wherry/host';
 import type { Problem } from './problems.ts';
 
 export interface ManifestFile {

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Pod, ResourceRequirements } from '@wherry/api';
-import { recordCgroups, removeRecordedCgroups } from '@wherry/basics';
+import { recordCgroups, removeRecordedCgroups } from '@wherry/host';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { ObservedContainer } from '../pod/state/observed-pod.ts';
 import { type CgroupDriver, parseCgroupRoot } from './cgroup-paths.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { podQosClass, podRequests, type Pod } from '@wherry/api';
-import { removeCgroup } from '@wherry/basics';
+import { removeCgroup } from '@wherry/host';
 import { ignoreMissing } from '../files.ts';
 import type { Logger } from '../logger.ts';
 import { cpuShares } from '../pod/settings/resource-settings.ts';

@@ -1,6 +1,6 @@
-import { mountNodejsLabel } from '@wherry/basics/nodejs-files';
 import type { Secret } from '@wherry/api';
 import { ownImageName } from '@wherry/api/pod-logic';
+import { mountNodejsLabel } from '@wherry/host/nodejs-files';
 import { nextBackOff, type BackOff } from '../pod/state/back-off.ts';
 import { invalidNameMessage, isImageName, neverPullMessage, pullPolicyOf } from '../runtime/image-name.ts';
 import type { ImageService, ImageStatus } from '../runtime/image-service.ts';

@@ -1,7 +1,7 @@
 import { constants, existsSync } from 'node:fs';
 import { copyFile, mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type HostFile, nodejsFiles } from '@wherry/basics/nodejs-files';
+import { type HostFile, nodejsFiles } from '@wherry/host/nodejs-files';
 import type { ContainerMount } from '../runtime/container-config.ts';
 import { MountError } from '../runtime/runtime-error.ts';
 

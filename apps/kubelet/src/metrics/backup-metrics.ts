@@ -1,5 +1,5 @@
-import { readBackupRecord } from '@wherry/basics';
 import { Gauge, type Registry } from '@wherry/daemon/metrics';
+import { readBackupRecord } from '@wherry/host';
 
 /** Reports the scheduled backups of this host. The command that makes them ends too soon to be scraped. */
 export function registerBackupMetrics(registry: Registry, rootDir: string): void {

@@ -1,8 +1,8 @@
 import { readFile, statfs, writeFile } from 'node:fs/promises';
 import { arch, cpus, hostname, release } from 'node:os';
 import type { NodeSystemInfo } from '@wherry/api';
-import { isInUserNamespace } from '@wherry/basics';
 import { versionInfo, wherryVersion } from '@wherry/daemon';
+import { isInUserNamespace } from '@wherry/host';
 import { sandboxOomScore } from '../pod/settings/resource-settings.ts';
 import type { RuntimeInfo } from '../runtime/container-runtime.ts';
 import { readNodeMemory } from '../stats/node-usage.ts';

@@ -1,15 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
-import {
-  cidrContains,
-  familyOf,
-  formatIp,
-  type Ip,
-  mustParseCidr,
-  parseIp,
-  unmapIp,
-  waitForLink,
-} from '@wherry/basics';
+import { cidrContains, familyOf, formatIp, type Ip, mustParseCidr, parseIp, unmapIp } from '@wherry/basics';
+import { waitForLink } from '@wherry/host';
 import type { Logger } from '../logger.ts';
 import { podNetworkNames } from '../network/bridge/pod-network-names.ts';
 import { checkIpv6IsOn } from '../network/bridge/sysctl.ts';

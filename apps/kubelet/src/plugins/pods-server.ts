@@ -3,7 +3,7 @@ import { Pod, type PodStatus } from '@wherry/api';
 import { encodeProtobufMessage } from '@wherry/api/protobuf';
 import { deepEqual } from '@wherry/apimachinery';
 import { GrpcError, GrpcServer } from '@wherry/grpc';
-import { podsService } from '@wherry/kubelet-plugins/pods';
+import { podsService } from '@wherry/grpc/kubelet-plugins/pods';
 
 export interface LocalPods {
   readonly workers: readonly {

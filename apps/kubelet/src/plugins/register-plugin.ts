@@ -1,5 +1,5 @@
 import { GrpcClient } from '@wherry/grpc';
-import { registrationService } from '@wherry/kubelet-plugins/registration';
+import { registrationService } from '@wherry/grpc/kubelet-plugins/registration';
 import type { PluginHandlers } from './plugin-handler.ts';
 
 const timeoutMs = 10_000;

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import type { HTTPGetAction } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
-import { kubernetesVersion } from '@wherry/build-info/kubernetes';
+import { kubernetesVersion } from '@wherry/basics/kubernetes-version';
 import { timerDelayMs } from '../timers.ts';
 import { httpFallbackMessage, httpStatusMessage, ProbeError, type ProbeOutcome } from './probe-state.ts';
 

@@ -12,8 +12,8 @@ import {
 } from '@wherry/api/shared-export';
 import { deepEqual } from '@wherry/apimachinery';
 import { pause, writeFileAtomically } from '@wherry/basics';
-import { NfsExport } from '@wherry/basics/nfs-export';
 import { Informer, type RestClient } from '@wherry/client';
+import { NfsExport } from '@wherry/host/nfs-export';
 import { ignoreMissing } from '../files.ts';
 import type { Logger } from '../logger.ts';
 import type { NetworkSettings } from '../network/bridge/network-settings.ts';

@@ -1,14 +1,9 @@
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { checkOnlyRootCanWrite, flushFolder, type ProgramError, readMountTable, runProgram } from '@wherry/basics';
-import {
-  exportPathEnd,
-  isExportPath,
-  isNfsServerRunning,
-  NfsExport,
-  recordExportedFolder,
-} from '@wherry/basics/nfs-export';
+import { flushFolder, type ProgramError, runProgram } from '@wherry/basics';
+import { checkOnlyRootCanWrite, readMountTable } from '@wherry/host';
+import { exportPathEnd, isExportPath, isNfsServerRunning, NfsExport, recordExportedFolder } from '@wherry/host/nfs-export';
 import { ignoreMissing } from '../files.ts';
 
 export interface ServedFolder {

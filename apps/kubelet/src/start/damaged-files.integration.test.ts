@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { volumeRecordsFolder } from '@wherry/api';
-import { recordCgroups } from '@wherry/basics';
+import { recordCgroups } from '@wherry/host';
 import { createCa, issue } from '@wherry/pki';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { damageCases, damages } from '@wherry/harness/file-damage';

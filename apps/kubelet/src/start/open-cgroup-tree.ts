@@ -1,6 +1,6 @@
 import type { Pod } from '@wherry/api';
-import { recordCgroups } from '@wherry/basics';
 import type { EventRecorder } from '@wherry/client';
+import { recordCgroups } from '@wherry/host';
 import { parseCgroupRoot } from '../cgroups/cgroup-paths.ts';
 import { CgroupTree } from '../cgroups/cgroup-tree.ts';
 import { parseReserved } from '../cgroups/reserved-resources.ts';

@@ -1,7 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { quantityValue } from '@wherry/apimachinery';
-import { findRuntimeProtocol, makeShared, pause } from '@wherry/basics';
+import { pause } from '@wherry/basics';
+import { findRuntimeProtocol, makeShared } from '@wherry/host';
 import type { KubeletMetrics } from '../metrics/kubelet-metrics.ts';
 import { nodeNameOf, lowestOomScore, readHostInfo } from '../node/host-info.ts';
 import type { LocalNode } from '../node/node-observer.ts';

@@ -17,8 +17,8 @@ import {
 import { EventRecorder, Informer, RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { GrpcServer, type Handlers } from '@wherry/grpc';
-import { nodeService, type NodeCapability } from '@wherry/kubelet-plugins/csi';
-import { registrationService } from '@wherry/kubelet-plugins/registration';
+import { nodeService, type NodeCapability } from '@wherry/grpc/kubelet-plugins/csi';
+import { registrationService } from '@wherry/grpc/kubelet-plugins/registration';
 import { onTestFinished } from 'vitest';
 import { startTestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { eventually } from '@wherry/harness/wait';

@@ -1,4 +1,4 @@
-import type { ContainerAllocation } from '@wherry/kubelet-plugins/devices';
+import type { ContainerAllocation } from '@wherry/grpc/kubelet-plugins/devices';
 import type { DeviceAllocation } from '../plugins/devices/allocation-file.ts';
 
 export const emptyResponse: ContainerAllocation = {

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { readCheckout } from '@wherry/build-info';
+import { readCheckout } from '@wherry/basics/build-info';
 import { libraryStyles, readDataFiles, readLinkedSources } from '@wherry/bundle/dashboard';
 import { readLicenseNotices } from '@wherry/bundle/license-notices';
 import { build, type BuildOptions } from 'esbuild';

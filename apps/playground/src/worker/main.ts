@@ -44,7 +44,7 @@ expose({
   closeSocket: (id) => relay.close(id),
   readSource: () => relay.readSource(cluster.clock.now().getTime()),
   async rehearse(request) {
-    const { rehearse } = await import('@wherry/standalone/rehearse');
+    const { rehearse } = await import('@wherry/rehearse');
     return (await rehearse(request, {})).report;
   },
 } satisfies WorkerApi);

@@ -1,6 +1,6 @@
 import type { HTTPGetAction, LifecycleHandler, Probe } from '@wherry/api';
 import { joinHostPort, waitForAbort } from '@wherry/basics';
-import { kubernetesVersion } from '@wherry/build-info/kubernetes';
+import { kubernetesVersion } from '@wherry/basics/kubernetes-version';
 import { pause } from '@wherry/client';
 import {
   httpFallbackMessage,

@@ -9,7 +9,7 @@ import {
   uninitializedTaint,
 } from '@wherry/api';
 import { isIdleLoadBalancer, loadBalancerDeployment } from '@wherry/api/load-balancer-add-on';
-import { buildInfo, describeBuild } from '@wherry/build-info';
+import { buildInfo, describeBuild } from '@wherry/basics/build-info';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '@wherry/harness/control-plane/simulated-cluster';
 import { eventually } from '@wherry/harness/wait';

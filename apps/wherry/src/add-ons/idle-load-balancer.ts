@@ -1,6 +1,6 @@
 import { type Deployment, type Node, nodes, services } from '@wherry/api';
 import { isOnlyFromManifest, loadBalancerDeployment, needsLoadBalancerPod } from '@wherry/api/load-balancer-add-on';
-import { buildInfo, describeBuild } from '@wherry/build-info';
+import { buildInfo, describeBuild } from '@wherry/basics/build-info';
 import type { RestClient } from '@wherry/client';
 import { controlPlaneLabel } from '../config/host.ts';
 import { versionAnnotation } from '../daemons/managers/versions.ts';

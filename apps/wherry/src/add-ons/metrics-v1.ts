@@ -1,6 +1,6 @@
 import { type Deployment, type Node, nodes } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
-import { buildInfo, describeBuild } from '@wherry/build-info';
+import { buildInfo, describeBuild } from '@wherry/basics/build-info';
 import type { RestClient } from '@wherry/client';
 import { versionAnnotation } from '../daemons/managers/versions.ts';
 import { getIfExists } from './update-add-on.ts';

@@ -1,5 +1,5 @@
-import { findRuntimeProtocol, type RuntimeProtocol } from '@wherry/basics';
 import { CliError } from '@wherry/command-line/errors';
+import { findRuntimeProtocol, type RuntimeProtocol } from '@wherry/host';
 import { readHostRuntime, unreadableCodes } from './host.ts';
 import { isOnPath } from './packages.ts';
 import { type ClusterPaths, defaultContainerdEndpoint, defaultCrioEndpoint, defaultDockerEndpoint } from './paths.ts';

@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isInUserNamespace, retry, runProgram } from '@wherry/basics';
+import { retry, runProgram } from '@wherry/basics';
 import { usualPluginFolders } from '@wherry/cni';
+import { isInUserNamespace } from '@wherry/host';
 import { protocolAt } from '../host/choose-runtime.ts';
 import { type ClusterPaths, defaultContainerdEndpoint } from '../host/paths.ts';
 import { effectiveCapabilities } from '../host/processes/proc.ts';

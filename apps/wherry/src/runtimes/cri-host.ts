@@ -1,6 +1,5 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { flushImageStore } from '@wherry/basics/image-damage';
 import { builtInConfigurationFile, usualConfigurationFolder } from '@wherry/cni';
 import {
   connectCri,
@@ -12,7 +11,8 @@ import {
   qualifiedName,
   readCriProperties,
   writeImageArchive,
-} from '@wherry/cri';
+} from '@wherry/grpc/cri';
+import { flushImageStore } from '@wherry/host/image-damage';
 import type { ClusterPaths } from '../host/paths.ts';
 import { readFileIfExists } from '../host/processes/proc.ts';
 import {

@@ -1,7 +1,8 @@
-import { findImageStore, type ImageStoreInfo, retry } from '@wherry/basics';
-import { flushImageStore, isDockerImageDamaged, isLayerError } from '@wherry/basics/image-damage';
-import { type NewImage, writeImageArchive } from '@wherry/cri/write-archive';
+import { retry } from '@wherry/basics';
+import { type NewImage, writeImageArchive } from '@wherry/grpc/cri/write-archive';
 import type Docker from 'dockerode';
+import { findImageStore, type ImageStoreInfo } from '@wherry/host';
+import { flushImageStore, isDockerImageDamaged, isLayerError } from '@wherry/host/image-damage';
 import type { ClusterPaths } from '../host/paths.ts';
 import { startTimeOf } from '../host/processes/proc.ts';
 import {

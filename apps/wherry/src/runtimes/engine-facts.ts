@@ -1,5 +1,5 @@
-import { findImageStore, findRuntimeProtocol } from '@wherry/basics';
-import type { CriProperties } from '@wherry/cri';
+import type { CriProperties } from '@wherry/grpc/cri';
+import { findImageStore, findRuntimeProtocol } from '@wherry/host';
 import Docker from 'dockerode';
 
 export type RuntimeFacts = DockerEngineFacts | CriFacts;
@@ -39,7 +39,7 @@ const defaultTimeoutMs = 10_000;
 export async function gatherRuntime(endpoint: string): Promise<RuntimeFacts> {
   try {
     if ((await findRuntimeProtocol(endpoint, defaultTimeoutMs)) === 'docker') return await gatherDockerEngine(endpoint);
-    const { connectCri, readCriProperties } = await import('@wherry/cri');
+    const { connectCri, readCriProperties } = await import('@wherry/grpc/cri');
     using connection = connectCri(endpoint, defaultTimeoutMs);
     const cri = await readCriProperties(connection);
     return { answers: true, version: cri.version, imageRoot: cri.imageFsPath, cri };

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join, dirname } from 'node:path';
-import type { NewImage } from '@wherry/cri';
+import type { NewImage } from '@wherry/grpc/cri';
 import type { ClusterPaths } from '../host/paths.ts';
 
 export const wherryLabel = 'io.wherry';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { ClientRequest, IncomingMessage } from 'node:http';
-import { isLayerError } from '@wherry/basics/image-damage';
+import { isLayerError } from '@wherry/host/image-damage';
 import { protocolAt } from '../host/choose-runtime.ts';
 
 // An import would also load Node's WebSocket client, which needs 4 MiB.
@@ -25,7 +25,7 @@ export function requestDocker(endpoint: string, path: string, signal?: AbortSign
 }
 
 async function askCri(endpoint: string, names: readonly string[]): Promise<boolean[]> {
-  const { connectCri, inspectImage } = await import('@wherry/cri');
+  const { connectCri, inspectImage } = await import('@wherry/grpc/cri');
   using cri = connectCri(endpoint, timeoutMs);
   return await Promise.all(names.map(async (name) => (await inspectImage(cri, name)) !== undefined));
 }

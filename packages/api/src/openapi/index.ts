@@ -1,4 +1,4 @@
-import { kubernetesVersion } from '@wherry/build-info/kubernetes';
+import { kubernetesVersion } from '@wherry/basics/kubernetes-version';
 import type { Resource } from '../resource.ts';
 import { openApiV2Paths } from './paths-v2.ts';
 import { openApiPaths } from './paths.ts';

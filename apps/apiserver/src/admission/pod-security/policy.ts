@@ -1,6 +1,6 @@
 import type { EphemeralContainer, PodSpec } from '@wherry/api';
 import type { FieldError, ObjectMeta } from '@wherry/apimachinery';
-import { kubernetesVersion } from '@wherry/build-info/kubernetes';
+import { kubernetesVersion } from '@wherry/basics/kubernetes-version';
 import { baselineChecks } from './baseline.ts';
 import type { AnyContainer, CheckedPod, PodSecurityViolation } from './pod-security-check.ts';
 import { restrictedChecks } from './restricted.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { PodStatus } from '@wherry/api';
-import type { ContainerAllocation } from '@wherry/kubelet-plugins/devices';
+import type { ContainerAllocation } from '@wherry/grpc/kubelet-plugins/devices';
 import { ignoreMissing } from '../../files.ts';
 
 /** The devices of one resource that a container has received. */

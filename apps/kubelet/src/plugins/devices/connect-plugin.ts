@@ -1,7 +1,7 @@
 import { shortenText } from '@wherry/apimachinery';
 import { retry } from '@wherry/basics';
 import { GrpcClient, GrpcError } from '@wherry/grpc';
-import { type ContainerAllocation, type Device, devicePluginService } from '@wherry/kubelet-plugins/devices';
+import { type ContainerAllocation, type Device, devicePluginService } from '@wherry/grpc/kubelet-plugins/devices';
 import type { DeviceList, DevicePlugin } from './device-plugin.ts';
 
 type Client = GrpcClient<typeof devicePluginService.methods>;

@@ -1,7 +1,7 @@
 import type { Container, Pod, PodStatus } from '@wherry/api';
 import { isQualifiedName } from '@wherry/apimachinery';
 import { writeFileAtomically } from '@wherry/basics';
-import type { ContainerAllocation } from '@wherry/kubelet-plugins/devices';
+import type { ContainerAllocation } from '@wherry/grpc/kubelet-plugins/devices';
 import type { Logger } from '../../logger.ts';
 import type { ObservedContainer } from '../../pod/state/observed-pod.ts';
 import type { Plugin } from '../plugin-handler.ts';

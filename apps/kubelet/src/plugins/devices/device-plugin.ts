@@ -1,4 +1,4 @@
-import type { ContainerAllocation } from '@wherry/kubelet-plugins/devices';
+import type { ContainerAllocation } from '@wherry/grpc/kubelet-plugins/devices';
 
 /** Whether each device is healthy, by id. */
 export type DeviceList = ReadonlyMap<string, boolean>;

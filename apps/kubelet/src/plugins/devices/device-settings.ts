@@ -1,4 +1,4 @@
-import type { ContainerAllocation } from '@wherry/kubelet-plugins/devices';
+import type { ContainerAllocation } from '@wherry/grpc/kubelet-plugins/devices';
 import type { ContainerConfig } from '../../runtime/container-config.ts';
 import { firstOfEachPath } from '../../runtime/container-paths.ts';
 

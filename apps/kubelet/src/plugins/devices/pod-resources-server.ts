@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Pod } from '@wherry/api';
 import { GrpcError, GrpcServer } from '@wherry/grpc';
-import { podResourcesService } from '@wherry/kubelet-plugins/pod-resources';
+import { podResourcesService } from '@wherry/grpc/kubelet-plugins/pod-resources';
 import type { DeviceManager } from './device-manager.ts';
 
 /** Reports to monitoring agents which container has which device. Returns the function that takes a connection. */

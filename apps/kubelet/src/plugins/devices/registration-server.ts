@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import { shortenText } from '@wherry/apimachinery';
 import { GrpcError, GrpcServer } from '@wherry/grpc';
-import { deviceRegistrationService } from '@wherry/kubelet-plugins/devices';
+import { deviceRegistrationService } from '@wherry/grpc/kubelet-plugins/devices';
 import type { Logger } from '../../logger.ts';
 import type { Plugin } from '../plugin-handler.ts';
 import { replaceHeaders } from './fixed-headers.ts';

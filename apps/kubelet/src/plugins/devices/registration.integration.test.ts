@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runProgram } from '@wherry/basics';
 import { GrpcClient, GrpcServer, type Handlers } from '@wherry/grpc';
-import { type Device, devicePluginService, deviceRegistrationService } from '@wherry/kubelet-plugins/devices';
+import { type Device, devicePluginService, deviceRegistrationService } from '@wherry/grpc/kubelet-plugins/devices';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { eventually } from '@wherry/harness/wait';
 import { connectPlugin } from './connect-plugin.ts';

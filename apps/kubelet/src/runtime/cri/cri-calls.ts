@@ -1,4 +1,4 @@
-import { connectCri, type Cri, GrpcError } from '@wherry/cri';
+import { connectCri, type Cri, GrpcError } from '@wherry/grpc/cri';
 import type { RuntimeOptions } from '../container-config.ts';
 import { RuntimeError, RuntimeUnavailableError } from '../runtime-error.ts';
 

@@ -1,5 +1,5 @@
 import { pause } from '@wherry/basics';
-import { type Cri, ignoreUnimplemented } from '@wherry/cri';
+import { type Cri, ignoreUnimplemented } from '@wherry/grpc/cri';
 import type { RuntimeEventHandler } from '../container-runtime.ts';
 
 const reconnectMs = 1_000;

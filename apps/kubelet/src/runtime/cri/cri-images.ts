@@ -8,7 +8,7 @@ import {
   isCriImageDamaged,
   loadImages,
   qualifiedName,
-} from '@wherry/cri';
+} from '@wherry/grpc/cri';
 import { withDefaultTag } from '../image-name.ts';
 import type { Image, ImageEventHandler, ImageService, ImageStatus, RegistryLogin } from '../image-service.ts';
 import { containerLabels } from '../labels.ts';

@@ -1,4 +1,4 @@
-import { GrpcError } from '@wherry/cri';
+import { GrpcError } from '@wherry/grpc/cri';
 import { expect, test } from 'vitest';
 import { CriRuntime } from './cri-runtime.ts';
 

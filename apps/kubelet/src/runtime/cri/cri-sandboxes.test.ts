@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Cri, GrpcError } from '@wherry/cri';
+import { type Cri, GrpcError } from '@wherry/grpc/cri';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Logger } from '../../logger.ts';
 import type { SandboxConfig } from '../container-config.ts';

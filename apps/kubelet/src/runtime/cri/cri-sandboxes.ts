@@ -1,5 +1,5 @@
 import { mkdir } from 'node:fs/promises';
-import { type Cri, type CriListedSandbox, type CriSandboxConfig, ignoreNotFound, inspectImage } from '@wherry/cri';
+import { type Cri, type CriListedSandbox, type CriSandboxConfig, ignoreNotFound, inspectImage } from '@wherry/grpc/cri';
 import type { Logger } from '../../logger.ts';
 import type { ContainerConfig, ContainerOwner, SandboxConfig } from '../container-config.ts';
 import type { ListedContainer, RuntimeStatus } from '../container-runtime.ts';

@@ -1,4 +1,4 @@
-import { type Cri, type CriContainerStatus, ignoreNotFound } from '@wherry/cri';
+import { type Cri, type CriContainerStatus, ignoreNotFound } from '@wherry/grpc/cri';
 import type { ObservedContainer } from '../../pod/state/observed-pod.ts';
 import type { ContainerOwner } from '../container-config.ts';
 import { startErrorMessage } from '../container-process.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { type Cri, type CriProperties, readCriProperties } from '@wherry/cri';
+import { type Cri, type CriProperties, readCriProperties } from '@wherry/grpc/cri';
 import { ignoreMissing } from '../../files.ts';
 import type { Logger } from '../../logger.ts';
 import type { RuntimeOptions } from '../container-config.ts';

@@ -1,4 +1,4 @@
-import { type Cri, inspectImage, isCriImageDamaged, loadImages, toLayer, writeImageArchive } from '@wherry/cri';
+import { type Cri, inspectImage, isCriImageDamaged, loadImages, toLayer, writeImageArchive } from '@wherry/grpc/cri';
 import { containerLabels } from '../labels.ts';
 import { createPauseLayer } from '../pause-elf.ts';
 

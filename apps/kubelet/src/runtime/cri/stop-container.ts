@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { poll } from '@wherry/basics';
-import { type Cri, ignoreNotFound } from '@wherry/cri';
+import { type Cri, ignoreNotFound } from '@wherry/grpc/cri';
 import { isProcessGone } from '../../cgroups/cgroup-usage.ts';
 import { timerDelayMs } from '../../timers.ts';
 import { containerLabels } from '../labels.ts';

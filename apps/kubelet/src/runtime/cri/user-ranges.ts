@@ -1,4 +1,4 @@
-import type { CriListedSandbox } from '@wherry/cri';
+import type { CriListedSandbox } from '@wherry/grpc/cri';
 import { containerLabels } from '../labels.ts';
 
 /** The number of user and group ids in the user namespace of a pod. */

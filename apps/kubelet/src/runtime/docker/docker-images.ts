@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { join, dirname } from 'node:path';
 import type { Readable } from 'node:stream';
-import { type ImageStoreInfo, usesContainerdStore } from '@wherry/basics';
-import { isDockerImageDamaged, isLayerError } from '@wherry/basics/image-damage';
 import type Docker from 'dockerode';
+import { type ImageStoreInfo, usesContainerdStore } from '@wherry/host';
+import { isDockerImageDamaged, isLayerError } from '@wherry/host/image-damage';
 import type { ImageLayers } from '../container-runtime.ts';
 import { withDefaultTag } from '../image-name.ts';
 import type {

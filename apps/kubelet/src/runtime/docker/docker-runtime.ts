@@ -1,8 +1,8 @@
 import type { Duplex } from 'node:stream';
 import type { Pod } from '@wherry/api';
 import type { ConcurrencyLimit } from '@wherry/basics';
-import { isLayerError } from '@wherry/basics/image-damage';
 import type Docker from 'dockerode';
+import { isLayerError } from '@wherry/host/image-damage';
 import type { ContainerCreateOptions } from 'dockerode';
 import type { Logger } from '../../logger.ts';
 import type { ResourceSettings, ObservedContainer } from '../../pod/state/observed-pod.ts';

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { ownImageName } from '@wherry/api/pod-logic';
-import { flushImageStore, isDockerImageDamaged } from '@wherry/basics/image-damage';
 import type Docker from 'dockerode';
+import { flushImageStore, isDockerImageDamaged } from '@wherry/host/image-damage';
 import type { RuntimeInfo } from '../container-runtime.ts';
 import { ignoreNotFound, waitForSuccess } from './engine/engine-error.ts';
 import { createPauseLayer } from '../pause-elf.ts';

@@ -3,7 +3,7 @@ import { isNotFound } from '@wherry/apimachinery';
 import { retry } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { GrpcClient } from '@wherry/grpc';
-import { nodeService, type NodeCapability } from '@wherry/kubelet-plugins/csi';
+import { nodeService, type NodeCapability } from '@wherry/grpc/kubelet-plugins/csi';
 import type { Plugin } from '../../plugins/plugin-handler.ts';
 import { writeDriver, type DriverOnNode } from '../objects/csi-node.ts';
 import type { CsiOptions } from '../csi-options.ts';

@@ -7,7 +7,7 @@ import {
   type Pod,
   type Volume,
 } from '@wherry/api';
-import type { AccessMode, NodeCapability, VolumeCapability } from '@wherry/kubelet-plugins/csi';
+import type { AccessMode, NodeCapability, VolumeCapability } from '@wherry/grpc/kubelet-plugins/csi';
 
 /** A CSI volume as one pod uses it. Paths are relative to the kubelet's root directory, and are upstream's. */
 export interface PodVolume {

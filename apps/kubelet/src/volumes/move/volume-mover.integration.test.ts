@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { persistentVolumes, volumeMove, volumeRecordsFolder } from '@wherry/api';
-import { packVolume } from '@wherry/basics/volume-tar';
 import { createLogger } from '@wherry/daemon';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
+import { packVolume } from '@wherry/host/volume-tar';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { VolumeMover } from './volume-mover.ts';
 

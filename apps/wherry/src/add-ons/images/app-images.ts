@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildInfo } from '@wherry/build-info';
+import { buildInfo } from '@wherry/basics/build-info';
 import type { BundledProgram } from '@wherry/bundle';
 import { withBundleCache } from '@wherry/bundle/cache';
 import {

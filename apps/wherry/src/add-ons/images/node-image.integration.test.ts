@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { mountNodejsLabel } from '@wherry/basics/nodejs-files';
-import type { NewImage } from '@wherry/cri';
+import type { NewImage } from '@wherry/grpc/cri';
+import { mountNodejsLabel } from '@wherry/host/nodejs-files';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { contentLabel, type HostRuntime } from '../../runtimes/host-runtime.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { createReadStream, existsSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { type HostFile, librariesOf, mountNodejsLabel, nodejsFiles } from '@wherry/basics/nodejs-files';
-import { type Layer, layerOfFiles, type NewImage, type TarFile } from '@wherry/cri/write-archive';
+import { type Layer, layerOfFiles, type NewImage, type TarFile } from '@wherry/grpc/cri/write-archive';
+import { type HostFile, librariesOf, mountNodejsLabel, nodejsFiles } from '@wherry/host/nodejs-files';
 import { findOnPath } from '../../host/packages.ts';
 import { contentLabel, type HostRuntime, wherryLabel } from '../../runtimes/host-runtime.ts';
 

@@ -10,9 +10,9 @@ import {
 import { exportStatusOf, internalAddressesOf, type SharedExport, sharedExport } from '@wherry/api/shared-export';
 import { wireguard } from '@wherry/api/wireguard';
 import { parseIp } from '@wherry/basics';
-import { exportPathEnd, isExportPath } from '@wherry/basics/nfs-export';
 import type { RestClient } from '@wherry/client';
 import { CliError, isStatusReason, UsageError } from '@wherry/command-line';
+import { exportPathEnd, isExportPath } from '@wherry/host/nfs-export';
 import type { AddOn } from '../add-on-list.ts';
 import { readAddOnRecords } from '../add-on-record.ts';
 import { objectCreatorOf } from '../field-ownership.ts';

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { readBackupRecord, shellWord } from '@wherry/basics';
+import { shellWord } from '@wherry/basics';
+import { readBackupRecord } from '@wherry/host';
 import { goneDirectoryProblem } from '@wherry/store/backup-directory';
 import { makesArchives } from '../../config/backup-settings.ts';
 import type { Host } from '../../config/host.ts';

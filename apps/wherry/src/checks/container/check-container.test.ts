@@ -1,4 +1,4 @@
-import { isInUserNamespace } from '@wherry/basics';
+import { isInUserNamespace } from '@wherry/host';
 import { expect, test } from 'vitest';
 import type { CriFacts } from '../../runtimes/engine-facts.ts';
 import { healthyHost } from '../../testing/healthy-host.ts';

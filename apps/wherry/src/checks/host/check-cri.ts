@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { usualPluginFolders } from '@wherry/cni';
-import type { CriProperties } from '@wherry/cri';
+import type { CriProperties } from '@wherry/grpc/cri';
 import type { PodNetworkBackend } from '../../config/cluster-configuration.ts';
 import type { Finding } from '../../host/finding.ts';
 import { findPackageManager, installHint } from '../../host/packages.ts';

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { shellWord, parseIp, readAddressState } from '@wherry/basics';
+import { shellWord, parseIp } from '@wherry/basics';
+import { readAddressState } from '@wherry/host';
 import { Nftables, NftablesError } from '@wherry/nftables';
 import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';

@@ -1,4 +1,4 @@
-import { buildInfo, describeBuild } from '@wherry/build-info';
+import { buildInfo, describeBuild } from '@wherry/basics/build-info';
 import { CliError, type CommandSpec, defineCommand, SilentExit, string, UsageError } from '@wherry/command-line';
 import { clusterStatus, statusProblems } from '../../checks/cluster/cluster-status.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';

@@ -77,7 +77,7 @@ wherry check-operator scenario/ -f deploy/ --plan=kill --junit=report.xml -- pyt
   },
 });
 
-/** Returns the options for the program in apps/standalone/src/check-operator. */
+/** Returns the options for the program in apps/check-operator. */
 function optionsOf({ args, argsBeforeDash, flags: given, io }: Invocation<typeof flags>): object {
   const [scenario, ...command] = args;
   if (argsBeforeDash !== 1 || command.length === 0)

@@ -1,5 +1,6 @@
-import { familyOf, readAddressState } from '@wherry/basics';
+import { familyOf } from '@wherry/basics';
 import { CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
+import { readAddressState } from '@wherry/host';
 import { repairBeforeStart } from '../../checks/files/repair-files.ts';
 import { failOnProblems, newAddressProblems, withPlainErrors } from '../../checks/host-checks.ts';
 import type { Host } from '../../config/host.ts';

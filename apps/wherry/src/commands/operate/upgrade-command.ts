@@ -1,4 +1,4 @@
-import { buildInfo, describeBuild } from '@wherry/build-info';
+import { buildInfo, describeBuild } from '@wherry/basics/build-info';
 import { bool, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';

@@ -1,6 +1,6 @@
 import { nodes } from '@wherry/api';
 import { poll } from '@wherry/basics';
-import { buildInfo, describeBuild } from '@wherry/build-info';
+import { buildInfo, describeBuild } from '@wherry/basics/build-info';
 import type { RestClient } from '@wherry/client';
 import type { DaemonState } from './daemon-manager.ts';
 

@@ -2,7 +2,7 @@ import { existsSync, lstatSync, lutimesSync, mkdirSync, readdirSync } from 'node
 import { dirname, join } from 'node:path';
 import type { VolumeRecord } from '@wherry/api';
 import { writeFileAtomicallySync } from '@wherry/basics';
-import { exportRecordsFolder, isExportPath, recordExportedFolder } from '@wherry/basics/nfs-export';
+import { exportRecordsFolder, isExportPath, recordExportedFolder } from '@wherry/host/nfs-export';
 import { readFileIfExists } from '../processes/proc.ts';
 import { isLink } from './mounts.ts';
 import { readJsonOrWarn } from './record-file.ts';

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, statSync, utimesSync } from 'node:f
 import { basename, dirname, join, resolve } from 'node:path';
 import { parseVolumeFolderName, type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
 import { writeFileAtomicallySync } from '@wherry/basics';
-import { exportRecordPath, isExportPath } from '@wherry/basics/nfs-export';
+import { exportRecordPath, isExportPath } from '@wherry/host/nfs-export';
 import type { ClusterPaths } from '../paths.ts';
 import {
   claimFileOf,

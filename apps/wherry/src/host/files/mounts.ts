@@ -1,6 +1,7 @@
 import { realpathSync, lstatSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { isCovered, isSelfBind, type MountEntry, readMountTable, runProgram, sharedMountDraft } from '@wherry/basics';
+import { runProgram } from '@wherry/basics';
+import { isCovered, isSelfBind, type MountEntry, readMountTable, sharedMountDraft } from '@wherry/host';
 import { unlessFailing } from '../expected-errors.ts';
 import type { ClusterPaths } from '../paths.ts';
 

@@ -1,5 +1,6 @@
-import { familyOf, formatIp, parseIp, unmapIp, waitForLink } from '@wherry/basics';
+import { familyOf, formatIp, parseIp, unmapIp } from '@wherry/basics';
 import { CliError } from '@wherry/command-line/errors';
+import { waitForLink } from '@wherry/host';
 import { type ClusterRanges, type Family, familiesOf } from '../../config/cluster-ranges.ts';
 import type { Host } from '../../config/host.ts';
 import { Progress } from '../progress.ts';

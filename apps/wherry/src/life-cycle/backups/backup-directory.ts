@@ -1,5 +1,5 @@
 import { mkdir } from 'node:fs/promises';
-import { readBackupRecord } from '@wherry/basics';
+import { readBackupRecord } from '@wherry/host';
 import { expectBackupDirectory, goneDirectoryProblem, prepareBackupDirectory } from '@wherry/store/backup-directory';
 import type { Host } from '../../config/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';

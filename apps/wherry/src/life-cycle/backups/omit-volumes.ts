@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs';
 import type { VolumeRecord } from '@wherry/api';
-import { DiskTooFullError, type ProgramError, runProgram, shellWord } from '@wherry/basics';
+import { type ProgramError, runProgram, shellWord } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
+import { DiskTooFullError } from '@wherry/host';
+import { UnreadableVolumeError } from '@wherry/host/volume-tar';
 import { describeVolume, volumeRecordPath } from '../../host/files/local-volumes.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import type { OmittedVolume } from '../../store/backups/archive.ts';
 import type { VolumeSelection } from '../../store/backups/make-backup.ts';
-import { UnreadableVolumeError } from '@wherry/basics/volume-tar';
 import { UnpreparedVolumesError, type VolumeHooks } from './volume-hooks.ts';
 
 const measureTimeoutMs = 3_600_000;

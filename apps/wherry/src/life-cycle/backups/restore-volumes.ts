@@ -1,8 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { VolumeRecord } from '@wherry/api';
-import { flushFolder, isMountedAnywhere, leavingFreeSpace, runProgram, shellWord } from '@wherry/basics';
+import { flushFolder, runProgram, shellWord } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
+import { isMountedAnywhere, leavingFreeSpace } from '@wherry/host';
+import { unpackVolume } from '@wherry/host/volume-tar';
 import { missingDataProblem } from '../../checks/cluster/check-backups.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';
 import {
@@ -17,7 +19,6 @@ import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { type BackupManifest, readEntries, verifyBackup, volumeEntry } from '../../store/backups/archive.ts';
 import { lockBackups } from '../../store/backups/schedule.ts';
-import { unpackVolume } from '@wherry/basics/volume-tar';
 import { placeVolumes, type Target } from './place-volumes.ts';
 
 const diskTimeoutMs = 3_600_000;

@@ -1,6 +1,6 @@
 import { globSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { readBackupRecord } from '@wherry/basics';
+import { readBackupRecord } from '@wherry/host';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { writeProgress } from '../../certs/rotation/host-progress.ts';
 import { stages } from '../../certs/rotation/stages.ts';

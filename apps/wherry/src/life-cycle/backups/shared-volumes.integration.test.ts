@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
-import { recordExportedFolder } from '@wherry/basics/nfs-export';
+import { recordExportedFolder } from '@wherry/host/nfs-export';
 import { beforeEach, expect, test } from 'vitest';
 import { listLocalVolumes } from '../../host/files/local-volumes.ts';
 import { HostWithVolumes } from '../../testing/host-with-volumes.ts';

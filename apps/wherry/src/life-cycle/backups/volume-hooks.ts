@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { backupHooks, type HookedVolumes, type VolumeRecord } from '@wherry/api';
-import { humanDuration, isMountedAnywhere } from '@wherry/basics';
+import { humanDuration } from '@wherry/basics';
+import { isMountedAnywhere } from '@wherry/host';
 import { realPathOf } from '../../host/files/mounts.ts';
 import { readJsonOrWarn } from '../../host/files/record-file.ts';
 import type { ClusterPaths } from '../../host/paths.ts';

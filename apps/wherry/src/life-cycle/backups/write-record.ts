@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { type BackupRecord, backupRecordName, readBackupRecord, writeFileAtomically } from '@wherry/basics';
+import { writeFileAtomically } from '@wherry/basics';
+import { type BackupRecord, backupRecordName, readBackupRecord } from '@wherry/host';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 

@@ -1,9 +1,10 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { configMaps } from '@wherry/api';
-import { familyOf, readAddressState, retry } from '@wherry/basics';
+import { familyOf, retry } from '@wherry/basics';
 import { isTemporaryFailure, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
+import { readAddressState } from '@wherry/host';
 import { type KeyPair, writePublicFile } from '@wherry/pki';
 import { areCaCertsPinned, caCertHashes, parseCaCertHash } from '../../certs/bootstrap/ca-cert-hash.ts';
 import { clusterInfoName, clusterInfoNamespace, parseClusterInfo } from '../../certs/bootstrap/cluster-info.ts';

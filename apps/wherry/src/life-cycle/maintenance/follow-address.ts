@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { connect } from 'node:tls';
-import { familyOf, hostOfUrl, readAddressState, trustAnchors, waitForLink } from '@wherry/basics';
+import { familyOf, hostOfUrl, trustAnchors } from '@wherry/basics';
 import { loadKubeconfig } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
+import { readAddressState, waitForLink } from '@wherry/host';
 import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
 import { checkApiservers } from '../../checks/cluster/check-apiservers.ts';
 import { apiPort, isClusterAddress } from '../../config/cluster-configuration.ts';

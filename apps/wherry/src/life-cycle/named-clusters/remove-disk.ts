@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { cgroupRecordName } from '@wherry/basics';
+import { cgroupRecordName } from '@wherry/host';
 import { mountPoints, removeFolder, removeIfEmpty, isLink, isWithin, realPathOf } from '../../host/files/mounts.ts';
 import { findFiles, type FoundFiles, removeFiles } from '../remove/remove-files.ts';
 import { type Leftovers, shouldDelete, type VolumeData } from '../remove/volume-data.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { buildInfo, describeBuild } from '@wherry/build-info';
+import { buildInfo, describeBuild } from '@wherry/basics/build-info';
 import { programPath } from '@wherry/bundle/program-path';
 import { CliError } from '@wherry/command-line';
 import { pemBlocks } from '@wherry/pki/cluster-keys';

@@ -1,8 +1,9 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgram, poll, removeRecordedCgroups } from '@wherry/basics';
+import { runProgram, poll } from '@wherry/basics';
 import { programPath } from '@wherry/bundle/program-path';
 import { AttachmentFiles, deleteAttachment } from '@wherry/cni';
+import { removeRecordedCgroups } from '@wherry/host';
 import { Nftables } from '@wherry/nftables';
 import { diff, Iptables, IptablesError, type ObservedRules } from '@wherry/node-iptables';
 import { routeProtocol } from '../../checks/host/check-ranges.ts';

@@ -1,6 +1,7 @@
 import { existsSync, globSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { backupRecordName, isTemporaryName } from '@wherry/basics';
+import { isTemporaryName } from '@wherry/basics';
+import { backupRecordName } from '@wherry/host';
 import { directoryRecordName } from '@wherry/store/backup-directory';
 import { imageRecordPath } from '../../add-ons/images/image-record.ts';
 import { upSettingsFile } from '../../config/stored-host.ts';

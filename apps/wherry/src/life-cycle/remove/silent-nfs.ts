@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { type MountEntry, pause, readMountTable } from '@wherry/basics';
+import { pause } from '@wherry/basics';
+import { type MountEntry, readMountTable } from '@wherry/host';
 import { realPathOf } from '../../host/files/mounts.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 

@@ -1,8 +1,8 @@
 import { existsSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { flushFolder, shellWord } from '@wherry/basics';
-import { NfsExport } from '@wherry/basics/nfs-export';
 import { CliError } from '@wherry/command-line';
+import { NfsExport } from '@wherry/host/nfs-export';
 import { multiHostConflict } from '../../checks/host-checks.ts';
 import { daemonNames } from '../../config/extra-args.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';

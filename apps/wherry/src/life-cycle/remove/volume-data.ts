@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parseVolumeFolderName, type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
-import { exportRecordPath, exportRecordsFolder } from '@wherry/basics/nfs-export';
+import { exportRecordPath, exportRecordsFolder } from '@wherry/host/nfs-export';
 import { claimFileOf, listExportedFolders, listExportedVolumes } from '../../host/files/exported-volumes.ts';
 import { isClaimDirectory } from '../../host/files/local-volumes.ts';
 import { mountPoints, realPathOf, listEntries, removeIfEmpty, isLink, isWithin } from '../../host/files/mounts.ts';

@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { nodes, pods } from '@wherry/api';
-import { leavingFreeSpace, poll, removeFileDurablySync } from '@wherry/basics';
+import { poll, removeFileDurablySync } from '@wherry/basics';
 import { formatTime, type RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
+import { leavingFreeSpace } from '@wherry/host';
 import { newAuthorityOf, type Plan, readPlan } from '../../certs/rotation/plan.ts';
 import { stages } from '../../certs/rotation/stages.ts';
 import { ensureAdminBinding } from '../../certs/users/admin-user.ts';

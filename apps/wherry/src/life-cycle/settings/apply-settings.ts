@@ -1,7 +1,7 @@
 import { access, constants, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { backupRecordName, checkOnlyRootCanWrite } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
+import { backupRecordName, checkOnlyRootCanWrite } from '@wherry/host';
 import { directoryRecordName } from '@wherry/store/backup-directory';
 import { addedNameProblems, needsOtherNames, requireOwnApiCertificate } from '../../certs/api-names.ts';
 import { issuePair } from '../../certs/issue-again.ts';

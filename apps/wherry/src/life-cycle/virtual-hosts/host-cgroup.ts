@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { poll, removeCgroup } from '@wherry/basics';
+import { poll } from '@wherry/basics';
+import { removeCgroup } from '@wherry/host';
 import { signalProcess } from '../../host/processes/proc.ts';
 
 export const cgroupMount = '/sys/fs/cgroup';

@@ -4,9 +4,11 @@ import { type FileHandle, open, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { VolumeRecord } from '@wherry/api';
-import { leavingFreeSpace, temporaryPath } from '@wherry/basics';
-import { buildInfo, describeBuild } from '@wherry/build-info';
+import { temporaryPath } from '@wherry/basics';
+import { buildInfo, describeBuild } from '@wherry/basics/build-info';
 import { CliError } from '@wherry/command-line';
+import { leavingFreeSpace } from '@wherry/host';
+import { packVolume } from '@wherry/host/volume-tar';
 import { snapshotStatus, startsLikeSnapshot } from '@wherry/store/backup';
 import { filesInFlags } from '../../config/extra-args.ts';
 import type { Host } from '../../config/host.ts';
@@ -27,7 +29,6 @@ import {
   type BackupEntry,
 } from './archive.ts';
 import { startsLikeBackup } from './backup-head.ts';
-import { packVolume } from '@wherry/basics/volume-tar';
 
 const maxFileBytes = 4 * 1024 * 1024;
 /** Links to folders are followed, so the depth needs a limit. */

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { backupRecordName, parseDuration, readBackupRecord, shellWord } from '@wherry/basics';
+import { parseDuration, shellWord } from '@wherry/basics';
+import { backupRecordName, readBackupRecord } from '@wherry/host';
 import { type BackupDirectory, directoryRecordName, goneDirectoryProblem } from '@wherry/store/backup-directory';
 import { findBackupsOfMember } from '@wherry/store/backup-files';
 import { isRotating } from '../../certs/rotation/stages.ts';

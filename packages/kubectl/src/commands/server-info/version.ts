@@ -1,5 +1,5 @@
-import { buildInfo, describeBuild } from '@wherry/build-info';
-import { kubernetesVersion } from '@wherry/build-info/kubernetes';
+import { buildInfo, describeBuild } from '@wherry/basics/build-info';
+import { kubernetesVersion } from '@wherry/basics/kubernetes-version';
 import { bool, CliError, defineCommand, string } from '@wherry/command-line';
 import { toJson } from '../../json.ts';
 import { toYaml } from '../../printing/yaml.ts';

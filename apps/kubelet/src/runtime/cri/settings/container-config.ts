@@ -4,7 +4,7 @@ import {
   type CriResources,
   type CriSandboxConfig,
   qualifiedName,
-} from '@wherry/cri';
+} from '@wherry/grpc/cri';
 import { cpuPeriodUs, createResourceSettings, oomScore } from '../../../pod/settings/resource-settings.ts';
 import type { ResourceSettings } from '../../../pod/state/observed-pod.ts';
 import type { ContainerConfig, ContainerMount, ContainerOwner, NodeContainerSettings } from '../../container-config.ts';

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import type { Pod } from '@wherry/api';
-import type { CriNamespaces, CriSandboxConfig } from '@wherry/cri';
+import type { CriNamespaces, CriSandboxConfig } from '@wherry/grpc/cri';
 import { sysctlName } from '../../../pod/admission/sysctls.ts';
 import { hostPorts } from '../../../pod/settings/host-ports.ts';
 import { allContainers, isHostNetwork } from '../../../pod/state/pod-properties.ts';

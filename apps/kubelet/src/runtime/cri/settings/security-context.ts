@@ -1,4 +1,4 @@
-import type { CriContainerSecurity, CriNamespaces } from '@wherry/cri';
+import type { CriContainerSecurity, CriNamespaces } from '@wherry/grpc/cri';
 import { appArmorProfile, seccompProfile } from '../../../pod/settings/security-profiles.ts';
 import type { ContainerConfig } from '../../container-config.ts';
 

@@ -1,4 +1,4 @@
-import { findImageStore, type ImageStoreInfo } from '@wherry/basics';
+import { findImageStore, type ImageStoreInfo } from '@wherry/host';
 import type { RuntimeInfo } from '../../container-runtime.ts';
 
 /** The fields of Docker's response to GET /info that the kubelet reads. */

@@ -1,9 +1,0 @@
-export { GrpcError } from '@wherry/grpc';
-export * from './connect.ts';
-export * from './image-damage.ts';
-export * from './images.ts';
-export * from './load-images.ts';
-export * from './messages/configs.ts';
-export * from './messages/image-service.ts';
-export * from './messages/runtime-service.ts';
-export * from './write-archive.ts';

@@ -1,3 +1,15 @@
+const { globSync } = require('node:fs');
+const { dirname, sep } = require('node:path');
+
+/** The four groups of ARCHITECTURE.md. */
+const groups = {
+  core: ['apps/apiserver', 'apps/scheduler', 'apps/controller-manager', 'apps/kubelet', 'apps/kube-proxy', 'packages/apimachinery', 'packages/api', 'packages/cel', 'packages/client', 'packages/raft', 'packages/store', 'packages/scheduling', 'packages/network-policy', 'packages/grpc', 'packages/cni', 'packages/node-iptables', 'packages/nftables', 'packages/pki', 'packages/streaming', 'packages/daemon', 'packages/tracing', 'packages/host', 'packages/basics'],
+  addOns: ['apps/cluster-dns', 'apps/metrics-server', 'apps/cloud-controller-manager', 'apps/ingress-certificates', 'apps/vertical-pod-autoscaler'],
+  commandLine: ['apps/wherry', 'apps/compose', 'packages/kubectl', 'packages/api-commands', 'packages/command-line', 'packages/bundle'],
+  tools: ['apps/standalone', 'apps/playground', 'apps/dashboard', 'apps/rehearse', 'apps/check-operator', 'apps/npm-package', 'apps/site', 'packages/diagnosis', 'packages/rehearsal', 'packages/shell'],
+};
+const inside = (folders) => `^(${folders.join('|')})/`;
+
 /** The allowed imports between packages (ARCHITECTURE.md). `from` may import the packages listed here and no others. */
 const ladder = {
   basics: [],
@@ -134,9 +146,39 @@ const wherryRules = [
   },
 ].map((rule) => ({ ...rule, severity: 'error' }));
 
+const testCode = ['\\.(test|test-support)\\.ts$', '/testing/'];
+
+/** The core imports only itself, so no chain of imports leads from it to a tool. */
+const groupRules = [
+  {
+    name: 'the-core-and-add-ons-import-only-the-core',
+    from: { path: inside([...groups.core, ...groups.addOns]) },
+    to: {
+      pathNot: ['^$1/', inside(groups.core), '^test/harness/', '(^|/)node_modules/'],
+      dependencyTypesNot: ['core'], // Node's own modules.
+    },
+  },
+  {
+    name: 'the-core-and-add-ons-import-no-test-code',
+    comment: 'Test code may import the harness, which imports tools.',
+    from: { path: inside([...groups.core, ...groups.addOns]), pathNot: testCode },
+    to: { path: testCode },
+  },
+].map((rule) => ({ ...rule, severity: 'error' }));
+
+// No rule would apply to a workspace that the lists lack.
+for (const manifest of globSync('{apps,packages}/*/package.json', { cwd: __dirname })) {
+  const [parent, name] = dirname(manifest).split(sep);
+  const folder = `${parent}/${name}`;
+  const ownGroups = Object.values(groups).filter((folders) => folders.includes(folder));
+  if (ownGroups.length !== 1) throw new Error(`list ${folder} in exactly one of the groups in ${__filename}`);
+  if (parent === 'packages' && !Object.hasOwn(ladder, name)) throw new Error(`add ${name} to the ladder in ${__filename}`);
+}
+
 module.exports = {
   forbidden: [
     { name: 'no-circular', comment: 'Type imports included.', severity: 'error', from: {}, to: { circular: true } },
+    ...groupRules,
     {
       name: 'apps-do-not-import-apps',
       severity: 'error',
@@ -159,7 +201,7 @@ module.exports = {
     {
       name: 'only-tests-import-the-harness',
       severity: 'error',
-      from: { path: '^(apps|packages)/', pathNot: ['\\.(test|test-support)\\.ts$', '/testing/'] },
+      from: { path: '^(apps|packages)/', pathNot: testCode },
       to: { path: '^test/harness/' },
     },
     {

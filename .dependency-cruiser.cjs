@@ -3,10 +3,58 @@ const { dirname, sep } = require('node:path');
 
 /** The four groups of ARCHITECTURE.md. */
 const groups = {
-  core: ['apps/apiserver', 'apps/scheduler', 'apps/controller-manager', 'apps/kubelet', 'apps/kube-proxy', 'packages/apimachinery', 'packages/api', 'packages/cel', 'packages/client', 'packages/raft', 'packages/store', 'packages/scheduling', 'packages/network-policy', 'packages/grpc', 'packages/cni', 'packages/node-iptables', 'packages/nftables', 'packages/pki', 'packages/streaming', 'packages/daemon', 'packages/tracing', 'packages/host', 'packages/basics'],
-  addOns: ['apps/cluster-dns', 'apps/metrics-server', 'apps/cloud-controller-manager', 'apps/ingress-certificates', 'apps/vertical-pod-autoscaler'],
-  commandLine: ['apps/wherry', 'apps/compose', 'packages/kubectl', 'packages/api-commands', 'packages/command-line', 'packages/bundle'],
-  tools: ['apps/standalone', 'apps/playground', 'apps/dashboard', 'apps/rehearse', 'apps/check-operator', 'apps/npm-package', 'apps/site', 'packages/diagnosis', 'packages/rehearsal', 'packages/shell'],
+  core: [
+    'apps/apiserver',
+    'apps/scheduler',
+    'apps/controller-manager',
+    'apps/kubelet',
+    'apps/kube-proxy',
+    'packages/apimachinery',
+    'packages/api',
+    'packages/cel',
+    'packages/client',
+    'packages/raft',
+    'packages/store',
+    'packages/scheduling',
+    'packages/network-policy',
+    'packages/grpc',
+    'packages/cni',
+    'packages/node-iptables',
+    'packages/nftables',
+    'packages/pki',
+    'packages/streaming',
+    'packages/daemon',
+    'packages/tracing',
+    'packages/host',
+    'packages/basics',
+  ],
+  addOns: [
+    'apps/cluster-dns',
+    'apps/metrics-server',
+    'apps/cloud-controller-manager',
+    'apps/ingress-certificates',
+    'apps/vertical-pod-autoscaler',
+  ],
+  commandLine: [
+    'apps/wherry',
+    'apps/compose',
+    'packages/kubectl',
+    'packages/api-commands',
+    'packages/command-line',
+    'packages/bundle',
+  ],
+  tools: [
+    'apps/standalone',
+    'apps/playground',
+    'apps/dashboard',
+    'apps/rehearse',
+    'apps/check-operator',
+    'apps/npm-package',
+    'apps/site',
+    'packages/diagnosis',
+    'packages/rehearsal',
+    'packages/shell',
+  ],
 };
 const inside = (folders) => `^(${folders.join('|')})/`;
 
@@ -172,7 +220,8 @@ for (const manifest of globSync('{apps,packages}/*/package.json', { cwd: __dirna
   const folder = `${parent}/${name}`;
   const ownGroups = Object.values(groups).filter((folders) => folders.includes(folder));
   if (ownGroups.length !== 1) throw new Error(`list ${folder} in exactly one of the groups in ${__filename}`);
-  if (parent === 'packages' && !Object.hasOwn(ladder, name)) throw new Error(`add ${name} to the ladder in ${__filename}`);
+  if (parent === 'packages' && !Object.hasOwn(ladder, name))
+    throw new Error(`add ${name} to the ladder in ${__filename}`);
 }
 
 module.exports = {
@@ -182,7 +231,10 @@ module.exports = {
     {
       name: 'apps-do-not-import-apps',
       severity: 'error',
-      from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|rehearse|check-operator|playground|site|npm-package|compose)/' },
+      from: {
+        path: '^apps/([^/]+)/',
+        pathNot: '^apps/(standalone|rehearse|check-operator|playground|site|npm-package|compose)/',
+      },
       to: { path: '^apps/', pathNot: '^apps/$1/' },
     },
     {

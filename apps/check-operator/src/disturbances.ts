@@ -1,4 +1,12 @@
-import { type InjectedFault, conflict, lateEvents, lostEvents, oldList, serverError, type Manifest } from '@wherry/standalone/for-check-operator';
+import {
+  type InjectedFault,
+  conflict,
+  lateEvents,
+  lostEvents,
+  oldList,
+  serverError,
+  type Manifest,
+} from '@wherry/standalone/for-check-operator';
 import { briefMs, Undecided, type Run } from './run.ts';
 import { emptyStep, type Step } from './scenario.ts';
 import type { Write } from './traffic.ts';

@@ -1,5 +1,10 @@
 import type { CustomResourceDefinition, Deployment } from '@wherry/api';
-import { type KubeconfigUser, type Manifest, type ManifestObject, webhooksOf } from '@wherry/standalone/for-check-operator';
+import {
+  type KubeconfigUser,
+  type Manifest,
+  type ManifestObject,
+  webhooksOf,
+} from '@wherry/standalone/for-check-operator';
 
 /** The objects that exist before the operator starts, and its identity. */
 export interface Installation {

@@ -1,5 +1,10 @@
 import { availableParallelism } from 'node:os';
-import { type ClusterOptions, type ManifestSource, toMilliseconds, type Duration } from '@wherry/standalone/for-check-operator';
+import {
+  type ClusterOptions,
+  type ManifestSource,
+  toMilliseconds,
+  type Duration,
+} from '@wherry/standalone/for-check-operator';
 
 export interface CheckOperatorOptions {
   /** A manifest, or a folder of numbered steps. */

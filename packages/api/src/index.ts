@@ -62,7 +62,13 @@ export {
   withDisruptionAllowedCondition,
   type PodPhase,
 } from './logic/upstream/conditions.ts';
-export { formatTimeInZone, isTimeZone, nextCronTime, parseCronSchedule, type CronSchedule } from './logic/upstream/cron.ts';
+export {
+  formatTimeInZone,
+  isTimeZone,
+  nextCronTime,
+  parseCronSchedule,
+  type CronSchedule,
+} from './logic/upstream/cron.ts';
 export { isForbiddenKubeletLabel } from './logic/upstream/kubelet-labels.ts';
 export * from './logic/wherry/backup-hooks.ts';
 export { addOnNames } from './logic/wherry/add-ons.ts';
@@ -100,7 +106,13 @@ export {
   type QosClass,
 } from './logic/upstream/pod-requests.ts';
 export { podTemplateHash, safeEncodeString, samePodTemplate } from './logic/upstream/pod-template-hash.ts';
-export { addQuotaUsage, missingQuotaResources, quotaScopesMatch, quotaUsage, type QuotaUsage } from './logic/upstream/quota.ts';
+export {
+  addQuotaUsage,
+  missingQuotaResources,
+  quotaScopesMatch,
+  quotaUsage,
+  type QuotaUsage,
+} from './logic/upstream/quota.ts';
 export {
   findUntoleratedTaint,
   matchesNodeAffinity,

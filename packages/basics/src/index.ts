@@ -1,5 +1,6 @@
 export * from './abort.ts';
 export * from './atomic-write.ts';
+export * from './byte-writer.ts';
 export * from './concurrency-limit.ts';
 export * from './download.ts';
 export * from './duration.ts';

@@ -92,6 +92,11 @@ export function familyOf(text: string): 4 | 6 {
   return text.includes(':') ? 6 : 4;
 }
 
+/** Returns the CIDR range that contains only this address. */
+export function hostCidr(address: string): string {
+  return `${address}/${bitsOf({ family: familyOf(address) })}`;
+}
+
 /**
  * Parses the ranges of a cluster: one, or one of each family. The first has the primary family. Host bits are cleared.
  * @param name the flag or setting, for the messages, which are upstream's

@@ -1,4 +1,5 @@
 import type { Status } from '@wherry/apimachinery';
+import { joinHostPort } from '@wherry/basics/ip';
 
 /** Error that is printed as `error: <message>`. The process exits with `exitCode`. */
 export class CliError extends Error {
@@ -126,8 +127,7 @@ function explainFailure(error: unknown): string {
   const code = 'code' in root && typeof root.code === 'string' ? root.code : '';
   if (code === 'ECONNREFUSED') {
     const { address, port } = root as { address?: string; port?: number };
-    const host = address?.includes(':') ? `[${address}]` : address;
-    const server = host === undefined ? 'server' : `${host}:${port}`;
+    const server = address === undefined || port === undefined ? 'server' : joinHostPort(address, port);
     return `The connection to the server ${server} was refused - did you specify the right host or port?`;
   }
   const unreachable = ['ENOTFOUND', 'EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT', 'ECONNRESET', 'EAI_AGAIN'];

@@ -23,5 +23,5 @@ export { listKey, type CertificateFacts, type Snapshot } from './snapshot.ts';
 export { withUniqueKind } from './kinds.ts';
 export { countOf, listNames, suggestion, titleOf } from './wording.ts';
 export { laterPodsOf, type Workload } from './later-pods.ts';
-export { allContainers, podSpecOf } from './repairs/pod-templates.ts';
+export { allContainers, podSpecOrEmpty } from './repairs/pod-templates.ts';
 export { sourcesOf } from './repairs/references.ts';

@@ -8,7 +8,7 @@ import type {
   ReplicationController,
   StatefulSet,
 } from '@wherry/api';
-import { isPodTerminal } from '@wherry/api/pod-logic';
+import { isPodTerminal, podTemplateOf } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 
@@ -77,11 +77,11 @@ function podOfTemplate(workload: Workload, name: string): Pod {
     kind = '',
     metadata: { namespace, uid = '' },
   } = workload;
-  const { spec } = kind === 'CronJob' ? (workload as CronJob).spec.jobTemplate : (workload as Deployment);
+  const template = podTemplateOf(workload);
   const ownerReferences = [{ apiVersion, kind, name: workload.metadata.name, uid, controller: true }];
   return {
     kind: 'Pod',
-    metadata: { name, namespace, labels: spec?.template?.metadata?.labels, ownerReferences },
-    spec: spec?.template?.spec ?? { containers: [] },
+    metadata: { name, namespace, labels: template?.metadata?.labels, ownerReferences },
+    spec: template?.spec ?? { containers: [] },
   };
 }

@@ -44,3 +44,8 @@ export function toServiceError(error: unknown): { code: number; details: string 
   if (error instanceof GrpcError) return { code: codeNames.indexOf(error.status), details: error.detail };
   return { code: codeNames.indexOf('Internal'), details: error instanceof Error ? error.message : String(error) };
 }
+
+/** Handles the rejection of a call. Returns undefined if its object does not exist. */
+export function ignoreNotFound(error: unknown): undefined {
+  if (!(error instanceof GrpcError && error.status === 'NotFound')) throw error;
+}

@@ -1,4 +1,4 @@
 export { GrpcClient, type CallObserver } from './client.ts';
-export { GrpcError, type GrpcStatus } from './error.ts';
+export { GrpcError, ignoreNotFound, type GrpcStatus } from './error.ts';
 export * from './schema.ts';
 export { GrpcServer, type Handlers } from './server.ts';

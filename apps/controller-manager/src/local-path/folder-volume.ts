@@ -1,11 +1,12 @@
 import {
   localPath,
-  volumeAnnotations,
   type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type StorageClass,
+  volumeAnnotations,
 } from '@wherry/api';
+import { requestedStorageOf } from '@wherry/api/pod-logic';
 import type { PatchStep, Plan } from '../runner/plan.ts';
 
 // The steps that are the same for all volumes that are folders: those of local-path, and shared ones.
@@ -55,7 +56,7 @@ export function createVolume(
     },
     spec: {
       accessModes: spec.accessModes,
-      capacity: { storage: spec.resources?.requests?.['storage'] ?? '0' },
+      capacity: { storage: requestedStorageOf(claim) },
       claimRef: { kind: 'PersistentVolumeClaim', apiVersion: 'v1', namespace, name, uid, resourceVersion },
       persistentVolumeReclaimPolicy: storageClass.reclaimPolicy,
       storageClassName: storageClass.metadata.name,

@@ -1,13 +1,14 @@
+import { requestedStorageOf } from '@wherry/api/pod-logic';
 import { compareQuantities } from '@wherry/apimachinery';
 import {
   enforcesSize,
   isSharedVolume,
   localPath,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
   persistentVolumeClaims,
   persistentVolumes,
   volumeAnnotations,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
 } from '@wherry/api';
 import { keyOf } from '@wherry/client';
 import { changeInput, objectInput, type Controller } from '../runner/controller.ts';
@@ -31,7 +32,7 @@ export function volumeExpander(): Controller<ExpansionView> {
       changeInput(persistentVolumeClaims, (old, claim, cache) => {
         if (claim === undefined) return [];
         const volume = cache.get(persistentVolumes, claim.spec.volumeName ?? '');
-        const hasNewRequest = requestOf(claim) !== (old && requestOf(old));
+        const hasNewRequest = requestedStorageOf(claim) !== (old && requestedStorageOf(old));
         return hasNewRequest || (volume && enforcesSize(volume)) ? [keyOf(claim)] : [];
       }),
       objectInput(persistentVolumes, (volume) => {
@@ -50,7 +51,7 @@ export function volumeExpander(): Controller<ExpansionView> {
 
 export function reconcileExpansion({ claim, volume }: ExpansionView): Plan {
   const { phase, capacity } = claim.status ?? {};
-  if (phase !== 'Bound' || compareQuantities(requestOf(claim), capacity?.['storage'] ?? '0') <= 0) return {};
+  if (phase !== 'Bound' || compareQuantities(requestedStorageOf(claim), capacity?.['storage'] ?? '0') <= 0) return {};
   if (volume !== undefined && enforcesSize(volume)) return growLimitedVolume(claim, volume);
   if (volume?.metadata.annotations?.[volumeAnnotations.provisionedBy] === localPath.provisioner) {
     const message = `${localPath.provisioner} does not expand volumes without enforceSize; their size is limited only by the disk of the node`;
@@ -66,7 +67,7 @@ export function reconcileExpansion({ claim, volume }: ExpansionView): Plan {
 
 /** The kubelet then raises the limit, and after that the capacity of the claim. */
 function growLimitedVolume(claim: PersistentVolumeClaim, volume: PersistentVolume): Plan {
-  const storage = requestOf(claim);
+  const storage = requestedStorageOf(claim);
   if (compareQuantities(storage, volume.spec.capacity?.['storage'] ?? '0') <= 0) return {};
   // The size is recorded first, so that a ResourceQuota still counts it if the request is lowered again.
   if (claim.status?.allocatedResources?.['storage'] !== storage) {
@@ -77,8 +78,4 @@ function growLimitedVolume(claim: PersistentVolumeClaim, volume: PersistentVolum
   const message = `The node raises the limit to ${storage} as soon as a pod uses the volume`;
   const announce = { about: claim, done: { reason: 'FileSystemResizeRequired', message } };
   return { update: [{ resource: 'persistentvolumes', object, announce }] };
-}
-
-function requestOf({ spec }: PersistentVolumeClaim): string {
-  return spec.resources?.requests?.['storage'] ?? '0';
 }

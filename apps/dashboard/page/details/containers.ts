@@ -1,14 +1,15 @@
 import type { Container, ContainerStatus, Pod } from '@wherry/api';
+import { podSpecOf } from '@wherry/api/pod-logic';
 import type { VNode } from 'preact';
 import { html } from 'htm/preact';
 import type { KubeObject } from '../client/resource.ts';
 import { State } from '../ui/badge.ts';
-import { formatValue, podSpecOf, type Fact } from './describe.ts';
+import { formatValue, type Fact } from './describe.ts';
 import { labelOf } from './label-of.ts';
 
 /** Shows the containers of a pod and their states. For a workload, shows the containers in its pod template. */
 export function Containers({ object }: { readonly object: KubeObject }): VNode | null {
-  const spec = podSpecOf(object) as Partial<Pod['spec']> | undefined;
+  const spec = podSpecOf(object);
   const containers = [spec?.initContainers, spec?.containers, spec?.ephemeralContainers].flatMap(
     (list) => (list ?? []) as Container[],
   );

@@ -64,12 +64,6 @@ export function describeObject(object: KubeObject): Description {
   return { facts: [...facts], sections };
 }
 
-/** Returns the pod spec of a pod, or of the template of a workload. */
-export function podSpecOf({ kind, spec }: KubeObject): unknown {
-  const workload = mapOf(mapOf(mapOf(spec)['jobTemplate'])['spec'] ?? spec);
-  return kind === 'Pod' ? spec : mapOf(workload['template'])['spec'];
-}
-
 /** Formats a value of any structure as one text, such as `name: web, port: { number: 80 }`. */
 export function formatValue(value: unknown, isNested = false): string {
   if (Array.isArray(value)) {

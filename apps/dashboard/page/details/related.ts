@@ -1,8 +1,8 @@
+import { podSpecOf } from '@wherry/api/pod-logic';
 import { formatLabels, formatLabelSelector, type LabelSelector, type Labels } from '@wherry/apimachinery';
 import { gatewayGroup, gatewaysOf, servicesOf, type Route } from '@wherry/diagnosis';
 import type { Selection } from '../state/live-list.ts';
 import type { KubeObject, ObjectRef, ResourceRef } from '../client/resource.ts';
-import { podSpecOf } from './describe.ts';
 
 /**
  * A link from an object to related objects: either to one object (`ref`), or to all objects of a kind that match a
@@ -74,7 +74,7 @@ export function relationsOf(object: KubeObject): readonly Relation[] {
   return [
     ...selectedPods(object),
     ...owned.map((resource) => ({ title: 'Owns', resource, selection: { namespace }, ownerUid: uid })),
-    ...usedObjects(podSpecOf(object) as PodSpec | undefined, namespace),
+    ...usedObjects(podSpecOf(object), namespace),
     ...referencedObjects(object),
     ...grantedRole(object),
     ...gatewayRelations(object),

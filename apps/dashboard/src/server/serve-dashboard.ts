@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { joinHostPort } from '@wherry/basics/ip';
 import { ConnectionError, type RestClient } from '@wherry/client';
 import { fastify, type FastifyError, type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { Apiservers } from '../cluster/apiservers.ts';
@@ -90,9 +91,9 @@ export async function serveDashboard(options: DashboardServerOptions): Promise<D
   app.setErrorHandler(sendError);
   const closeUpgraded = handleUpgrades(app, options, apiservers);
   await app.listen({ host: options.host, port: options.port });
-  const { address, family, port } = app.server.address() as AddressInfo;
+  const { address, port } = app.server.address() as AddressInfo;
   return {
-    url: `http://${family === 'IPv6' ? `[${address}]` : address}:${port}`,
+    url: `http://${joinHostPort(address, port)}`,
     async [Symbol.asyncDispose]() {
       closeUpgraded();
       await app.close();

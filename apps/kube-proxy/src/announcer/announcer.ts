@@ -3,10 +3,9 @@ import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isAlreadyExists, isConflict, isForbidden, isNotFound } from '@wherry/apimachinery';
 import { type Lease, leases } from '@wherry/api';
-import { familyOf, poll, runProgram } from '@wherry/basics';
+import { familyOf, hostCidr, poll, runProgram } from '@wherry/basics';
 import { formatMicroTime, Informer, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
-import { hostCidr } from '../core/family.ts';
 import { addressOfLease, announcedLabel, findInterfaceFor, leaseNameOf } from './pool-addresses.ts';
 import {
   addressLifetimeMs,

@@ -1,5 +1,5 @@
 import { isIPv4 } from 'node:net';
-import { bitsOf, familyOf, formatCidr, formatIp, networkOf, parseCidr, parseIp, unmapIp } from '@wherry/basics';
+import { formatCidr, formatIp, networkOf, parseCidr, parseIp, unmapIp } from '@wherry/basics';
 import type { IpFamily } from '@wherry/network-policy';
 
 export type { IpFamily };
@@ -30,9 +30,4 @@ export function addressesIn(family: IpFamily, texts: readonly (string | undefine
 export function cidrsIn(family: IpFamily, texts: readonly (string | undefined)[]): string[] {
   const cidrs = texts.map((text) => parseCidr(text?.trim() ?? ''));
   return [...new Set(cidrs.flatMap((cidr) => (cidr?.family === family ? [formatCidr(networkOf(cidr))] : [])))];
-}
-
-/** Returns the CIDR range that contains only this address. */
-export function hostCidr(address: string): string {
-  return `${address}/${bitsOf({ family: familyOf(address) })}`;
 }

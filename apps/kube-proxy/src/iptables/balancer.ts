@@ -1,7 +1,7 @@
 import * as r from '@wherry/node-iptables';
+import { hostCidr } from '@wherry/basics';
 import type { Chain, Rule, RuleSet } from '@wherry/node-iptables';
 import { endpointText, type ProxyEndpoint } from '../core/endpoints.ts';
-import { hostCidr } from '../core/family.ts';
 import type { ProxyModel } from '../core/model.ts';
 import type { ServiceModel, ServicePort } from '../core/service-model.ts';
 import { endpointChain, markMasqueradeChain } from './chain-names.ts';

@@ -1,4 +1,5 @@
 import * as r from '@wherry/node-iptables';
+import { hostCidr } from '@wherry/basics';
 import type { Chain, DesiredTable, Jump, RulePart, Rule } from '@wherry/node-iptables';
 import {
   type AddressSet,
@@ -13,7 +14,7 @@ import {
   allPorts,
   type PortRange,
 } from '@wherry/network-policy';
-import { hostCidr, type IpFamily } from '../core/family.ts';
+import type { IpFamily } from '../core/family.ts';
 import * as names from './chain-names.ts';
 
 /**

@@ -1,8 +1,8 @@
 import * as r from '@wherry/node-iptables';
+import { hostCidr } from '@wherry/basics';
 import type { Chain, RulePart, Rule } from '@wherry/node-iptables';
 import type { ProxyConfig } from '../core/config.ts';
 import type { ProxyEndpoint } from '../core/endpoints.ts';
-import { hostCidr } from '../core/family.ts';
 import type { ServiceModel, ServicePort } from '../core/service-model.ts';
 import type { Balancer } from './balancer.ts';
 import { freePortList, markMasqueradeChain, servicePortChain } from './chain-names.ts';

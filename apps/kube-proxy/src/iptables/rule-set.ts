@@ -1,8 +1,9 @@
 import * as r from '@wherry/node-iptables';
+import { hostCidr } from '@wherry/basics';
 import type { BuiltinChain, Chain, Jump, RulePart, Rule, RuleSet } from '@wherry/node-iptables';
 import { cacheByObject } from '../core/cache-by-object.ts';
 import type { ProxyConfig } from '../core/config.ts';
-import { hostCidr, type IpFamily } from '../core/family.ts';
+import type { IpFamily } from '../core/family.ts';
 import type { ProxyModel } from '../core/model.ts';
 import type { ServiceModel } from '../core/service-model.ts';
 import { type Balancer, randomBalancer } from './balancer.ts';

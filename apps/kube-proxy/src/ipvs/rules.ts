@@ -1,7 +1,7 @@
 import * as r from '@wherry/node-iptables';
+import { hostCidr } from '@wherry/basics';
 import type { DesiredTable, Rule } from '@wherry/node-iptables';
 import { cacheByObject } from '../core/cache-by-object.ts';
-import { hostCidr } from '../core/family.ts';
 import type { ServiceModel } from '../core/service-model.ts';
 import type { Balancer } from '../iptables/balancer.ts';
 import * as names from '../iptables/chain-names.ts';

@@ -3,7 +3,13 @@ import { chmod, mkdir, realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { flushFolder, type ProgramError, runProgram } from '@wherry/basics';
 import { checkOnlyRootCanWrite, readMountTable } from '@wherry/host';
-import { exportPathEnd, isExportPath, isNfsServerRunning, NfsExport, recordExportedFolder } from '@wherry/host/nfs-export';
+import {
+  exportPathEnd,
+  isExportPath,
+  isNfsServerRunning,
+  NfsExport,
+  recordExportedFolder,
+} from '@wherry/host/nfs-export';
 import { ignoreMissing } from '../files.ts';
 
 export interface ServedFolder {

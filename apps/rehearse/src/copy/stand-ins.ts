@@ -1,5 +1,6 @@
-import { pods, type ConfigMap, type CronJob, type Deployment, type Pod, type PodSpec } from '@wherry/api';
+import { pods, type ConfigMap, type PodSpec } from '@wherry/api';
 import { applyDefaults } from '@wherry/api/defaults';
+import { podSpecOf } from '@wherry/api/pod-logic';
 import { decode, type KubeObject } from '@wherry/apimachinery';
 import { formatTime } from '@wherry/client';
 import { keyOf, refOf, type ObjectRef } from '@wherry/diagnosis';
@@ -68,12 +69,6 @@ export function needsOf(object: KubeObject): Need[] {
     needs.push({ kind: 'RuntimeClass', name: runtimeClassName, fields });
   }
   return [...needs, ...configurationOf(spec, namespace)];
-}
-
-function podSpecOf(object: KubeObject): PodSpec | undefined {
-  if (object.kind === 'Pod') return (object as Pod).spec;
-  const workload = object.kind === 'CronJob' ? (object as CronJob).spec?.jobTemplate : (object as Deployment);
-  return workload?.spec?.template?.spec;
 }
 
 function configurationOf({ initContainers, containers, volumes }: PodSpec, namespace: string): Need[] {

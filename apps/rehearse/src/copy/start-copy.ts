@@ -1,7 +1,16 @@
 import { isNodeReady, nodes, pods } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { storedFormOf } from '@wherry/apiserver';
-import { type ClusterOptions, startClusterWith, type Cluster, withoutKeys, type ClusterCredentials, SimulatedNodes, presets, SimulatedClock } from '@wherry/standalone/for-rehearse';
+import {
+  type ClusterOptions,
+  startClusterWith,
+  type Cluster,
+  withoutKeys,
+  type ClusterCredentials,
+  SimulatedNodes,
+  presets,
+  SimulatedClock,
+} from '@wherry/standalone/for-rehearse';
 import { defaultLimits, openMemoryStore, type Operation, type Storage } from '@wherry/store';
 import { builtInResourceOf } from './decode-source.ts';
 import { Objects } from './objects.ts';

@@ -1,4 +1,5 @@
 import { formatLabels, formatLabelSelector } from '@wherry/apimachinery';
+import { joinHostPort } from '@wherry/basics/ip';
 import type { Column } from '../resource.ts';
 import type { Endpoints, EndpointSubset, Service } from '../types/core/service.ts';
 import type { EndpointSlice } from '../types/discovery.ts';
@@ -84,10 +85,6 @@ function formatEndpoints(subsets: readonly EndpointSubset[]): string {
     for (const port of ports) for (const address of addresses) addEndpoint(joinHostPort(address.ip, port.port));
   }
   return joinWithRemainder(all, count);
-}
-
-function joinHostPort(host: string, port: number): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
 function formatSlicePorts(slice: EndpointSlice): string {

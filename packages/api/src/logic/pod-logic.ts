@@ -13,6 +13,7 @@ export { localPath } from './wherry/local-path.ts';
 export { featuresForScheduling, missingNodeFeatures } from './upstream/node-features.ts';
 export { damagedImageMessage, imageBuildCommand, ownImageName } from './wherry/own-images.ts';
 export { podLimits, podRequests, withResourcesDuringResize } from './upstream/pod-requests.ts';
+export { podSpecOf, podTemplateOf } from './upstream/pod-template.ts';
 export {
   defaultRequestsAndHostPorts,
   findUntoleratedTaint,
@@ -29,11 +30,18 @@ export {
   ephemeralClaimOwnerError,
   findMatchingVolume,
   isClaimFullyBound,
+  requestedStorageOf,
   storageClassOf,
   volumeAnnotations,
   volumeClaimNameOf,
   volumeMismatchReason,
   withoutUnusedVolumes,
 } from './upstream/volume-binding.ts';
-export { isHeldByMove, replacementOf, replacementRecordName, staleNodesOf, volumeMoveOf } from './wherry/volume-move.ts';
+export {
+  isHeldByMove,
+  replacementOf,
+  replacementRecordName,
+  staleNodesOf,
+  volumeMoveOf,
+} from './wherry/volume-move.ts';
 export { allowsTopologyOf, isNodeOutOfService, nodeReachesVolume } from './upstream/volume-nodes.ts';

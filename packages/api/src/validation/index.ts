@@ -292,7 +292,7 @@ export function findValidator({
 }
 
 export { validateApproval } from './apiserver/certificates.ts';
-export { validateAnnotations, validateLabels } from './metadata.ts';
+export { validateAnnotations, validateImmutable, validateLabels } from './metadata.ts';
 export { validateDomainPrefixedPath } from './rules.ts';
 export { addedErrors } from './stored-errors.ts';
 export {

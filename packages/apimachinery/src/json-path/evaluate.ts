@@ -1,3 +1,4 @@
+import { isMap } from '../json.ts';
 import { type FilterOperand, type JsonPath, JsonPathError, type JsonPathStep } from './parse.ts';
 
 export interface JsonPathOptions {
@@ -59,7 +60,7 @@ function evaluateStep(
 /** Returns a list with the value of a nested field, or undefined if the field is missing. */
 function fieldAt(value: unknown, names: readonly string[]): [unknown] | undefined {
   for (const name of names) {
-    if (!isRecord(value) || !Object.hasOwn(value, name)) return undefined;
+    if (!isMap(value) || !Object.hasOwn(value, name)) return undefined;
     value = value[name];
   }
   return [value];
@@ -101,7 +102,7 @@ function evaluateFilter(
   options: JsonPathOptions,
 ): unknown[] {
   if (value === null || value === undefined) return [];
-  if (!Array.isArray(value) && !isRecord(value)) {
+  if (!Array.isArray(value) && !isMap(value)) {
     throw new JsonPathError(`${goTypeOf(value)} is not array or slice and cannot be filtered`);
   }
   const lenient = { ...options, allowMissingKeys: true };
@@ -149,13 +150,9 @@ function compare(left: unknown, operator: string, right: unknown): boolean {
   }
 }
 
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 function children(value: unknown): unknown[] {
   if (Array.isArray(value)) return value;
-  if (!isRecord(value)) return [];
+  if (!isMap(value)) return [];
   return Object.keys(value)
     .toSorted()
     .map((key) => value[key]);

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { joinHostPort } from '@wherry/basics/ip';
 import type { ClientConfig, Impersonation } from '../client-config.ts';
 import { checkExecPlugin } from '../rest/exec-credential.ts';
 import {
@@ -151,7 +152,7 @@ export function inClusterConfig(env: NodeJS.ProcessEnv = process.env): LoadedKub
   if (!host || !port || !existsSync(tokenFile)) return undefined;
   const ca = join(serviceAccountDir, 'ca.crt');
   return {
-    servers: [`https://${host.includes(':') ? `[${host}]` : host}:${port}`],
+    servers: [`https://${joinHostPort(host, port)}`],
     tokenFile,
     ca: existsSync(ca) ? readFileSync(ca, 'utf8') : undefined,
   };

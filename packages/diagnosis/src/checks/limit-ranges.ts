@@ -2,7 +2,7 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Explanation } from '../finding.ts';
-import { allContainers, podSpecOf } from '../repairs/pod-templates.ts';
+import { allContainers, podSpecOrEmpty } from '../repairs/pod-templates.ts';
 import type { Field } from '../repairs/quotas.ts';
 import { fitRangesCommands } from '../repairs/resources.ts';
 import { namesOf, sentence, titleOf } from '../wording.ts';
@@ -15,7 +15,7 @@ export function describeDefault(
   resource: string,
   container?: string,
 ): string {
-  const lacking = allContainers(podSpecOf(workload)).find(
+  const lacking = allContainers(podSpecOrEmpty(workload)).find(
     ({ name, resources }) => name === (container ?? name) && resources?.[field]?.[resource] === undefined,
   );
   if (lacking === undefined) return '';
@@ -46,7 +46,7 @@ function describeLowDefault(view: ClusterView, workload: KubeObject, refusal: st
   const pattern = /spec\.(containers|initContainers)\[(\d+)\]\.resources\.requests: .{0,60}? equal to (\S+) limit/;
   const [, list, index, resource] = pattern.exec(refusal) ?? [];
   if (resource === undefined) return undefined;
-  const container = podSpecOf(workload)[list as 'containers' | 'initContainers']?.[Number(index)];
+  const container = podSpecOrEmpty(workload)[list as 'containers' | 'initContainers']?.[Number(index)];
   const origin = container && describeDefault(view, workload, 'limits', resource, container.name);
   if (!origin) return undefined;
   return `a default limit is below the ${resource} request of ${container.resources?.requests?.[resource]}.${origin}`;

@@ -7,7 +7,7 @@ import {
   editPodsCommands,
   jsonPatchPodsCommands,
   patchPodsCommands,
-  podSpecOf,
+  podSpecOrEmpty,
   setPodsCommands,
 } from '../repairs/pod-templates.ts';
 import { commandOf, type Failure } from './failure.ts';
@@ -74,7 +74,7 @@ export function moveVariable(failure: Failure, name: string, before: string): st
 
 /** Turns a container into a sidecar, which starts before the other containers and ends after them. */
 export function sidecarCommands(workload: KubeObject, name: string): string {
-  const { containers, initContainers } = podSpecOf(workload);
+  const { containers, initContainers } = podSpecOrEmpty(workload);
   const index = containers.findIndex((one) => one.name === name);
   const operations = [
     ...(initContainers ? [] : [{ op: 'add', path: '/initContainers', value: [] }]),
@@ -113,7 +113,7 @@ function jsonPatch(
 ): string {
   const top = view.topOf(pod);
   const operations = (['initContainers', 'containers'] as const).flatMap((field) =>
-    (podSpecOf(top)[field] ?? []).flatMap((own, index) =>
+    (podSpecOrEmpty(top)[field] ?? []).flatMap((own, index) =>
       own.name === container.name ? operationsFor(own, `/${field}/${index}`) : [],
     ),
   );

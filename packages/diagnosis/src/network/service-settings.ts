@@ -4,7 +4,7 @@ import { formatLabels, type KubeObject } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
 import { noteOn, type Fault } from '../finding.ts';
 import { note, replaceCommand } from '../repairs/commands.ts';
-import { podSpecOf } from '../repairs/pod-templates.ts';
+import { podSpecOrEmpty } from '../repairs/pod-templates.ts';
 import { narrowSelectorCommands } from '../repairs/selectors.ts';
 import { titleOf } from '../wording.ts';
 
@@ -14,7 +14,7 @@ export function* checkMixedBackends(view: ClusterView, service: Service, pods: r
   if (clusterIP === 'None' || ports.every(({ targetPort }) => typeof targetPort === 'string')) return;
   const tops = view.oldestFirst([...new Set(pods.map((pod) => view.topOf(pod)))]);
   const meant = tops.find(({ metadata }) => metadata.name === service.metadata.name) ?? tops[0];
-  const imageOf = (top: KubeObject) => podSpecOf(top).containers[0]?.image?.replace(/[:@][^/]*$/, '');
+  const imageOf = (top: KubeObject) => podSpecOrEmpty(top).containers[0]?.image?.replace(/[:@][^/]*$/, '');
   const other = meant && tops.find((top) => imageOf(top) !== imageOf(meant));
   if (meant === undefined || other === undefined) return;
   const podsOf = (top: KubeObject): Pod[] => pods.filter((pod) => view.topOf(pod) === top);

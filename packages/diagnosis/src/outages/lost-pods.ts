@@ -6,7 +6,7 @@ import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { humanDuration } from '@wherry/basics/duration';
 import { workloadKinds } from '../cluster-view.ts';
 import { commandOn, note, onlyIf } from '../repairs/commands.ts';
-import { podSpecOf } from '../repairs/pod-templates.ts';
+import { podSpecOrEmpty } from '../repairs/pod-templates.ts';
 import type { Kind } from '../snapshot.ts';
 import { listNames, sentence } from '../wording.ts';
 import { explainObstacle, explainPin } from './obstacles.ts';
@@ -54,7 +54,7 @@ function podToPlace({ after, displaced }: Incident, workload: KubeObject): Pod {
     .find((pod) => isPodActive(pod) && !pod.spec.nodeName);
   const { name, namespace, uid = '' } = copy.metadata;
   const ownerReferences = [{ apiVersion, kind, name, uid, controller: true }];
-  return waiting ?? displaced[0] ?? { metadata: { name, namespace, ownerReferences }, spec: podSpecOf(workload) };
+  return waiting ?? displaced[0] ?? { metadata: { name, namespace, ownerReferences }, spec: podSpecOrEmpty(workload) };
 }
 
 function explainUnmanagedPods({ object, pods: [pod] }: Incident, place: string): OutageExplanation {

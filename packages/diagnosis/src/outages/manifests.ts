@@ -6,7 +6,7 @@ import { workloadKinds } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
 import type { Reason } from '../reasons.ts';
 import { note } from '../repairs/commands.ts';
-import { podSpecOf } from '../repairs/pod-templates.ts';
+import { podSpecOrEmpty } from '../repairs/pod-templates.ts';
 import { wantedPods } from '../repairs/quotas.ts';
 import type { Kind } from '../snapshot.ts';
 import { countOf } from '../wording.ts';
@@ -118,7 +118,7 @@ function explainStrategy(workload: KubeObject): OutageExplanation {
 }
 
 function strategyAdvice(workload: KubeObject): string {
-  const spec = podSpecOf(workload);
+  const spec = podSpecOrEmpty(workload);
   const volume = writtenVolumeOf(spec);
   const schedule = 'Apply the manifest when a short outage is acceptable.';
   if (volume) return note(`Old and new pods would both write to ${volume}, so keep the strategy. ${schedule}`);

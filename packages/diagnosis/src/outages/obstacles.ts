@@ -6,7 +6,7 @@ import { excludeNodes, type Exclusion } from '../checks/scheduling/node-rules.ts
 import { formatRef, type Finding } from '../finding.ts';
 import { note, onlyIf } from '../repairs/commands.ts';
 import { preferAntiAffinity, preferNodeAffinity } from '../repairs/placement.ts';
-import { podSpecOf } from '../repairs/pod-templates.ts';
+import { podSpecOrEmpty } from '../repairs/pod-templates.ts';
 import { listNames, namesOf, sentence } from '../wording.ts';
 import type { OutageExplanation, WorkloadIncident } from './outage.ts';
 import { patchTemplateCommands, perRevision, templateCommands } from './templates.ts';
@@ -15,7 +15,7 @@ import { writtenVolumeOf } from './volumes.ts';
 /** Explains a workload whose own settings allow none of the remaining nodes. */
 export function explainPin(incident: WorkloadIncident): OutageExplanation | undefined {
   const { workload, remaining, pod, place, nodes } = incident;
-  const { nodeName } = podSpecOf(workload);
+  const { nodeName } = podSpecOrEmpty(workload);
   if (nodeName && nodes.includes(nodeName))
     return {
       reason: 'NodeName',
@@ -81,7 +81,7 @@ function preventExclusion(incident: WorkloadIncident, { reason, repair, nodes }:
 
 /** Only some repairs of the copy apply to the real cluster too. */
 function preventFinding(incident: WorkloadIncident, { reason, repair }: Finding): string | undefined {
-  const { affinity } = podSpecOf(incident.workload);
+  const { affinity } = podSpecOrEmpty(incident.workload);
   switch (reason) {
     case 'PodAntiAffinity':
       if (!affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length)

@@ -7,7 +7,7 @@ import { stopFirstCommands } from '../checks/workloads/rollouts.ts';
 import { keyOf } from '../finding.ts';
 import { commandOn, note, onlyIf } from '../repairs/commands.ts';
 import { withDataWarnings } from '../repairs/data-warnings.ts';
-import { podSpecOf } from '../repairs/pod-templates.ts';
+import { podSpecOrEmpty } from '../repairs/pod-templates.ts';
 import { Allowance, wantedPods } from '../repairs/quotas.ts';
 import type { WorkloadIncident } from './outage.ts';
 import {
@@ -32,7 +32,7 @@ export function redundancyCommands(incident: WorkloadIncident): string | undefin
   if (operator) return note(`Ask for replicas on several nodes in ${operator.kind} ${operator.name}, which owns it.`);
   if (wantedPods(workload) > pods.length)
     return note('Repair its replicas that are not ready. wherry why explains them.');
-  const spec = podSpecOf(workload);
+  const spec = podSpecOrEmpty(workload);
   const volume = writtenVolumeOf(spec);
   if (volume && (pods.length === 1 || !hasOnlySharedData(incident)))
     return note(
@@ -73,7 +73,7 @@ export function soonerEvictionCommands(incident: WorkloadIncident): string | und
 }
 
 function hasOnlySharedData({ before, workload }: WorkloadIncident): boolean {
-  const spec = podSpecOf(workload);
+  const spec = podSpecOrEmpty(workload);
   const volumes = (spec.volumes ?? []).filter(({ nfs, persistentVolumeClaim: source }) => {
     const claim = source && before.get('PersistentVolumeClaim', source.claimName, workload.metadata.namespace);
     return !nfs && !claim?.spec.accessModes?.includes('ReadWriteMany');
@@ -85,7 +85,7 @@ function hasOnlySharedData({ before, workload }: WorkloadIncident): boolean {
 function moreReplicasCommands(incident: WorkloadIncident, replicas: number): string {
   const { before, workload } = incident;
   const scaled = { ...workload, spec: { ...(workload as Deployment).spec, replicas } };
-  const spec = podSpecOf(workload);
+  const spec = podSpecOrEmpty(workload);
   const start = workload.kind === 'StatefulSet' ? 'Run' : 'If the program can run more than once, run';
   const advice = `${start} ${replicas} replicas on different nodes`;
   const scale = scaleCommand(incident, replicas);
@@ -125,7 +125,7 @@ function spreadCommands(incident: WorkloadIncident): string {
 }
 
 function isSpread(workload: KubeObject): boolean {
-  const spec = podSpecOf(workload);
+  const spec = podSpecOrEmpty(workload);
   return (
     hasHostPort(spec) || (spec.topologySpreadConstraints ?? []).some(({ topologyKey }) => topologyKey === hostname)
   );
@@ -133,7 +133,7 @@ function isSpread(workload: KubeObject): boolean {
 
 function addConstraintCommands(incident: WorkloadIncident, advice: string): string {
   const { workload } = incident;
-  const { nodeAffinity, podAffinity } = podSpecOf(workload).affinity ?? {};
+  const { nodeAffinity, podAffinity } = podSpecOrEmpty(workload).affinity ?? {};
   // A preference never leaves a pod Pending, but another preference can outweigh it.
   const isRequired = [nodeAffinity, podAffinity].some((rule) => rule?.preferredDuringSchedulingIgnoredDuringExecution);
   const constraint: TopologySpreadConstraint = {

@@ -4,7 +4,7 @@ import type { KubeObject } from '@wherry/apimachinery';
 import { stopFirstCommands } from '../checks/workloads/rollouts.ts';
 import { note, onlyIf, replaceCommand } from '../repairs/commands.ts';
 import { withReplacement } from '../repairs/old-pods.ts';
-import { allContainers, patchPodsCommands, podSpecOf } from '../repairs/pod-templates.ts';
+import { allContainers, patchPodsCommands, podSpecOrEmpty } from '../repairs/pod-templates.ts';
 import { Allowance, wantedPods } from '../repairs/quotas.ts';
 import type { WorkloadIncident } from './outage.ts';
 import { writtenVolumeOf } from './volumes.ts';
@@ -22,7 +22,7 @@ export function patchTemplateCommands(
 export function templateCommands({ before, workload }: WorkloadIncident, advice: string, commands: string): string {
   if (workload.kind === 'Job')
     return note(`${advice}. Do this in the manifest of the next Job, because a running one cannot change.`);
-  const spec = podSpecOf(workload);
+  const spec = podSpecOrEmpty(workload);
   const volume = writtenVolumeOf(spec);
   const isOnlyWriter = volume !== undefined && wantedPods(workload) === 1;
   const steps = [];

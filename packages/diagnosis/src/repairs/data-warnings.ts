@@ -8,7 +8,7 @@ import { paths } from '../kinds.ts';
 import type { Kind } from '../snapshot.ts';
 import { listNames } from '../wording.ts';
 import { note } from './commands.ts';
-import { podSpecOf } from './pod-templates.ts';
+import { podSpecOrEmpty } from './pod-templates.ts';
 import { hasRun } from './recreate.ts';
 
 /** A command that changes or ends an object. */
@@ -62,7 +62,7 @@ function describePodFiles(view: ClusterView, pods: readonly Pod[]): string[] {
   const left = new Set<string>();
   for (const pod of pods.filter(hasRun)) {
     const top = view.topOf(pod);
-    const mayMove = top.kind !== 'DaemonSet' && !podSpecOf(top).nodeName && view.list('Node').length !== 1;
+    const mayMove = top.kind !== 'DaemonSet' && !podSpecOrEmpty(top).nodeName && view.list('Node').length !== 1;
     for (const { name, emptyDir, ephemeral, hostPath } of pod.spec.volumes ?? []) {
       if (emptyDir ?? ephemeral) lost.add(name);
       if (hostPath && mayMove) left.add(name);

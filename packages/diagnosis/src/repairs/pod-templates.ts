@@ -1,4 +1,5 @@
-import type { Container, CronJob, Deployment, Pod, PodSpec } from '@wherry/api';
+import type { Container, CronJob, Pod, PodSpec } from '@wherry/api';
+import { podSpecOf } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { asciiJson, commandOn, editCommands, note } from './commands.ts';
@@ -37,9 +38,9 @@ export function setPodsCommands(
 
 /** Formats a patch of the fields that `change` sets in a copy of the pods' spec. If it sets none, the user has to edit. */
 export function patchPodsCommands(workload: KubeObject, advice: string, change: (spec: PodSpec) => unknown): string {
-  const spec = structuredClone(podSpecOf(workload));
+  const spec = structuredClone(podSpecOrEmpty(workload));
   if (spec.containers.length > 0) change(spec);
-  return jsonPatchPodsCommands(workload, advice, differences('', podSpecOf(workload), spec));
+  return jsonPatchPodsCommands(workload, advice, differences('', podSpecOrEmpty(workload), spec));
 }
 
 /** Formats a JSON patch whose paths begin at the spec of the pods. */
@@ -58,10 +59,8 @@ export function allContainers({ initContainers = [], containers }: PodSpec): Con
   return [...initContainers, ...containers];
 }
 
-export function podSpecOf(workload: KubeObject): PodSpec {
-  if (workload.kind === 'Pod') return (workload as Pod).spec;
-  const { spec } = workload.kind === 'CronJob' ? (workload as CronJob).spec.jobTemplate : (workload as Deployment);
-  return spec?.template?.spec ?? { containers: [] };
+export function podSpecOrEmpty(workload: KubeObject): PodSpec {
+  return podSpecOf(workload) ?? { containers: [] };
 }
 
 function changeCommands(workload: KubeObject, advice: string, verb: string, changes: readonly string[][]): string {

@@ -2,7 +2,7 @@ import type { Container, LimitRange, PodSpec } from '@wherry/api';
 import { quantityMilliValue, quantityValue, type KubeObject } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
 import { jsonPatchCommand, note } from './commands.ts';
-import { allContainers, editPodsCommands, podSpecOf, setPodsCommands } from './pod-templates.ts';
+import { allContainers, editPodsCommands, podSpecOrEmpty, setPodsCommands } from './pod-templates.ts';
 import { Allowance, formatAmount, parseKey, type Field } from './quotas.ts';
 
 const mebibyte = 2 ** 20;
@@ -23,7 +23,7 @@ export function addResourcesCommands(
   const allowance = new Allowance(view, workload, quota);
   const keys = [...allowance.quotas.flatMap(({ spec }) => Object.keys(spec?.hard ?? {})), ...(key ? [key] : [])];
   const required = new Set(keys.map((one) => parseKey(one).join('.')));
-  const spec = structuredClone(podSpecOf(workload));
+  const spec = structuredClone(podSpecOrEmpty(workload));
   for (const choice of choices) {
     const { resource } = choice;
     const lacking = (field: Field): Container[] =>
@@ -42,7 +42,7 @@ export function addResourcesCommands(
 /** Formats the commands that double the memory limit of a container, or raise it as far as the limit ranges allow. */
 export function raiseMemoryCommands(view: ClusterView, workload: KubeObject, name: string): string {
   const allowance = new Allowance(view, workload);
-  const spec = structuredClone(podSpecOf(workload));
+  const spec = structuredClone(podSpecOrEmpty(workload));
   const container = allContainers(spec).find((one) => one.name === name);
   const limit = container && allowance.amountOf(container, 'limits', 'memory');
   const edit = editPodsCommands(workload, 'raise the memory limit');
@@ -64,7 +64,7 @@ export function raiseMemoryCommands(view: ClusterView, workload: KubeObject, nam
 /** Formats the commands that give each container the nearest amounts that the limit ranges allow. */
 export function fitRangesCommands(view: ClusterView, workload: KubeObject): string {
   const allowance = new Allowance(view, workload);
-  const spec = structuredClone(podSpecOf(workload));
+  const spec = structuredClone(podSpecOrEmpty(workload));
   for (const resource of ['cpu', 'memory', 'ephemeral-storage']) {
     const { min, max, ratio } = allowance.rangeOf(resource);
     const clamp = (amount: number): number => Math.min(Math.max(amount, min), max);
@@ -138,7 +138,7 @@ function keepDefaultRequest(allowance: Allowance, container: Container, resource
 
 /** Formats the commands that give a workload the resources of `spec`, unless it has them. */
 function changeCommands(allowance: Allowance, workload: KubeObject, spec: PodSpec): string | undefined {
-  const before = allContainers(podSpecOf(workload));
+  const before = allContainers(podSpecOrEmpty(workload));
   const changes = allContainers(spec).flatMap(({ name, resources }, index) => {
     const flags = fields.flatMap((field) => {
       const old = before[index]?.resources?.[field];

@@ -1,5 +1,5 @@
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from '@wherry/api';
-import { storageClassOf } from '@wherry/api/pod-logic';
+import { requestedStorageOf, storageClassOf } from '@wherry/api/pod-logic';
 import { compareQuantities, matchesLabelSelector, type KubeObject } from '@wherry/apimachinery';
 import { commandOn, createCommand, jsonPatchCommand, note } from './commands.ts';
 import { editPodsCommands } from './pod-templates.ts';
@@ -32,8 +32,7 @@ export function adaptedFields(claim: PersistentVolumeClaim, volume: PersistentVo
   const fields: ClaimFields = {};
   if (storageClassOf(volume) !== storageClassOf(claim)) fields.storageClassName = storageClassOf(volume);
   if (claim.status?.phase !== 'Bound' && spec.volumeName && spec.volumeName !== name) fields.volumeName = name;
-  if (compareQuantities(storage, spec.resources?.requests?.['storage'] ?? '0') < 0)
-    fields.resources = { requests: { storage } };
+  if (compareQuantities(storage, requestedStorageOf(claim)) < 0) fields.resources = { requests: { storage } };
   if (spec.accessModes?.some((mode) => !accessModes.includes(mode))) fields.accessModes = accessModes;
   if (volumeMode !== spec.volumeMode) fields.volumeMode = volumeMode;
   if (spec.selector && !matchesLabelSelector(spec.selector, labels)) fields.selector = null;

@@ -96,11 +96,6 @@ export async function readCriProperties({ endpoint, runtime, images }: Cri): Pro
   };
 }
 
-/** Handles the rejection of a call. Returns undefined if its object does not exist. */
-export function ignoreNotFound(error: unknown): undefined {
-  if (!(error instanceof GrpcError && error.status === 'NotFound')) throw error;
-}
-
 export function ignoreUnimplemented(error: unknown): undefined {
   if (!(error instanceof GrpcError && error.status === 'Unimplemented')) throw error;
 }

@@ -1,4 +1,5 @@
-import { type Cri, ignoreNotFound } from './connect.ts';
+import { ignoreNotFound } from '../index.ts';
+import type { Cri } from './connect.ts';
 import type { CriImage } from './messages/image-service.ts';
 
 /** The fields of an image's configuration, as the OCI image specification names them. */

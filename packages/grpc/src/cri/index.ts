@@ -1,4 +1,4 @@
-export { GrpcError } from '../index.ts';
+export { GrpcError, ignoreNotFound } from '../index.ts';
 export * from './connect.ts';
 export * from './image-damage.ts';
 export * from './images.ts';

@@ -1,6 +1,11 @@
 import { crc32 } from 'node:zlib';
 import { corruptDiskError } from './disk.ts';
 
+/** The size of the CRC-32 at the end of a binary record. */
+export const checksumBytes = 4;
+/** The CRC of a whole record, including the CRC of its content at the end. It is the same for all intact records. */
+const intactRecordCrc = 0x2144df1c;
+
 /**
  * Eight lookup tables with 256 items each, so that a step of the loop processes eight bytes. Table n has the CRC of a
  * byte that is followed by n zero bytes.
@@ -42,6 +47,21 @@ export function crc32c(bytes: Uint8Array, from: number, to: number): number {
   }
   for (; i < to; i++) crc = (t[(crc ^ (bytes[i] as number)) & 255] as number) ^ (crc >>> 8);
   return ~crc >>> 0;
+}
+
+/** Fills the last bytes of a binary record with the checksum of all bytes before them. */
+export function writeRecordChecksum(bytes: Buffer): void {
+  const end = bytes.length - checksumBytes;
+  bytes.writeUInt32LE(crc32(bytes.subarray(0, end)), end);
+}
+
+export function recordChecksum(bytes: Buffer): number {
+  return bytes.readUInt32LE(bytes.length - checksumBytes);
+}
+
+/** Whether a binary record has a whole header and the right checksum. */
+export function isRecordIntact(bytes: Buffer, headerBytes: number): boolean {
+  return bytes.length >= headerBytes + checksumBytes && crc32(bytes) === intactRecordCrc;
 }
 
 /** Encodes an object as JSON, preceded by the CRC-32 of the JSON text in hexadecimal. */

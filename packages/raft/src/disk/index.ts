@@ -8,4 +8,11 @@ export {
   MemoryDisk,
   type PowerCut,
 } from './memory-data-directory.ts';
-export { decodeWithChecksum, encodeWithChecksum } from './checksum.ts';
+export {
+  checksumBytes,
+  decodeWithChecksum,
+  encodeWithChecksum,
+  isRecordIntact,
+  recordChecksum,
+  writeRecordChecksum,
+} from './checksum.ts';

@@ -3,14 +3,13 @@ import type { Entry, SnapshotMetadata } from '../core/types.ts';
 import { corruptDiskError, type DataDirectory, type Disk, DiskError } from '../disk/disk.ts';
 import {
   previousRecordChecksum,
-  recordChecksum,
   decodeEntry,
   type LogMetadata,
   logFormat,
   metadataKey,
   recordSize,
 } from './disk-log-record.ts';
-import { decodeWithChecksum } from '../disk/checksum.ts';
+import { decodeWithChecksum, recordChecksum } from '../disk/checksum.ts';
 
 export interface LoadedLog {
   meta: LogMetadata;

@@ -1,5 +1,5 @@
-import { crc32 } from 'node:zlib';
 import type { Entry, HardState } from '../core/types.ts';
+import { checksumBytes, isRecordIntact, writeRecordChecksum } from '../disk/checksum.ts';
 import { corruptDiskError } from '../disk/disk.ts';
 
 /**
@@ -43,9 +43,6 @@ export interface LogMetadata extends HardState {
  *   0 u32 chain   4 f64 index   12 f64 term   20 f64 timeMs   28 u8 type   29 data   u32 checksum of all bytes before
  */
 const headerBytes = 29;
-const checksumBytes = 4;
-/** The CRC of a whole record, including the CRC of its content at the end. It is the same for all intact records. */
-const intactRecordCrc = 0x2144df1c;
 const types: readonly Entry['type'][] = ['normal', 'config'];
 
 /** The approximate size of an entry on disk. */
@@ -66,7 +63,7 @@ export function encodeEntry(entry: Entry, chain: number): Buffer {
   bytes.writeDoubleLE(entry.timeMs, 20);
   bytes.writeUInt8(types.indexOf(entry.type), 28);
   bytes.set(entry.data, headerBytes);
-  bytes.writeUInt32LE(crc32(bytes.subarray(0, end)), end);
+  writeRecordChecksum(bytes);
   return bytes;
 }
 
@@ -75,7 +72,7 @@ export function encodeEntry(entry: Entry, chain: number): Buffer {
  * another entry.
  */
 export function decodeEntry(bytes: Buffer, key: string): Entry {
-  if (bytes.length < headerBytes + checksumBytes || crc32(bytes) !== intactRecordCrc) {
+  if (!isRecordIntact(bytes, headerBytes)) {
     throw corruptDiskError(`the log entry ${indexOf(key)} is damaged`);
   }
   const index = bytes.readDoubleLE(4);
@@ -93,10 +90,6 @@ export function decodeEntry(bytes: Buffer, key: string): Entry {
 
 export function previousRecordChecksum(bytes: Buffer): number {
   return bytes.readUInt32LE(0);
-}
-
-export function recordChecksum(bytes: Buffer): number {
-  return bytes.readUInt32LE(bytes.length - checksumBytes);
 }
 
 function indexOf(key: string): number {

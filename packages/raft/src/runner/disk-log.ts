@@ -2,7 +2,6 @@ import type { Entry, HardState, LogReader, NodeId, Ready, SnapshotMetadata } fro
 import { corruptDiskError, type DataDirectory, type Disk, DiskError, type DiskOperation } from '../disk/disk.ts';
 import { type LoadedLog, loadLog } from './disk-log-load.ts';
 import {
-  recordChecksum,
   decodeEntry,
   encodeEntry,
   entryKey,
@@ -11,7 +10,7 @@ import {
   metadataKey,
   recordSize,
 } from './disk-log-record.ts';
-import { encodeWithChecksum } from '../disk/checksum.ts';
+import { encodeWithChecksum, recordChecksum } from '../disk/checksum.ts';
 
 /** The maximum total size of the newest entries, which are kept in memory as well as on disk. */
 const recentEntriesBytes = 4 << 20;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Message } from '../core/types.ts';
-import { CodecError } from './byte-codec.ts';
+import { CodecError } from './byte-reader.ts';
 import { codecVersion, decodeMessages, encodeMessages } from './message-codec.ts';
 import { cases } from '@wherry/harness/cases';
 

@@ -1,5 +1,6 @@
+import { ByteWriter } from '@wherry/basics';
 import type { Configuration, Entry, Message, NodeId, SnapshotMetadata } from '../core/types.ts';
-import { ByteReader, ByteWriter, CodecError } from './byte-codec.ts';
+import { ByteReader, CodecError } from './byte-reader.ts';
 
 /**
  * The encoding of a batch of messages:
@@ -99,7 +100,7 @@ function writeMessage(writer: ByteWriter, message: Message): void {
       writer.integer(message.entries.length);
       for (const { type, data } of message.entries) {
         writer.byte(entryTypes.indexOf(type));
-        writer.data(data);
+        writer.bytes(data);
       }
   }
 }
@@ -109,7 +110,7 @@ function writeEntry(writer: ByteWriter, { type, term, index, timeMs, data }: Ent
   writer.integer(term);
   writer.integer(index);
   writer.double(timeMs);
-  writer.data(data);
+  writer.bytes(data);
 }
 
 function writeSnapshotMetadata(writer: ByteWriter, { index, term, timeMs, configuration }: SnapshotMetadata): void {
@@ -159,7 +160,7 @@ function readMessage(reader: ByteReader): Message {
     case 'propose': {
       const entries = Array.from({ length: reader.count() }, () => ({
         type: readEntryType(reader),
-        data: reader.data(),
+        data: reader.bytes(),
       }));
       return { type, ...head, entries };
     }
@@ -170,7 +171,7 @@ function readEntry(reader: ByteReader): Entry {
   const type = readEntryType(reader);
   const term = reader.integer();
   const index = reader.integer();
-  return { type, term, index, timeMs: reader.double(), data: reader.data() };
+  return { type, term, index, timeMs: reader.double(), data: reader.bytes() };
 }
 
 function readEntryType(reader: ByteReader): Entry['type'] {

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { Message } from '../core/types.ts';
-import { CodecError } from './byte-codec.ts';
+import { CodecError } from './byte-reader.ts';
 import { decodeMessages, encodeMessages } from './message-codec.ts';
 
 export type SnapshotMessage = Message & { type: 'snapshot' };

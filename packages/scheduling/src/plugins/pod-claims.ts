@@ -4,6 +4,7 @@ import {
   ephemeralClaimOwnerError,
   isClaimFullyBound,
   isHeldByMove,
+  requestedStorageOf,
   storageClassOf,
   volumeClaimNameOf,
 } from '@wherry/api/pod-logic';
@@ -49,7 +50,10 @@ export function podClaimsOf(pod: Pod, storage: ClaimLister): PodClaims | string 
     else waits = true;
   }
   if (waits) return 'pod has unbound immediate PersistentVolumeClaims';
-  return { bound: [...bound], delayed: [...delayed].toSorted((a, b) => compareQuantities(sizeOf(a), sizeOf(b))) };
+  return {
+    bound: [...bound],
+    delayed: [...delayed].toSorted((a, b) => compareQuantities(requestedStorageOf(a), requestedStorageOf(b))),
+  };
 }
 
 /** Whether an event is about a claim of the pod, or about storage that may affect any claim. */
@@ -63,8 +67,4 @@ function claimReferencesOf(pod: Pod) {
     const key = `${pod.metadata.namespace ?? ''}/${name}`;
     return name === undefined ? [] : [{ key, name, ephemeral: volume.ephemeral !== undefined }];
   });
-}
-
-export function sizeOf({ spec }: PersistentVolumeClaim): string {
-  return spec.resources?.requests?.['storage'] ?? '0';
 }

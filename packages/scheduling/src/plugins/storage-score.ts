@@ -1,7 +1,6 @@
 import type { PersistentVolumeClaim } from '@wherry/api';
-import { storageClassOf } from '@wherry/api/pod-logic';
+import { requestedStorageOf, storageClassOf } from '@wherry/api/pod-logic';
 import { quantityValue } from '@wherry/apimachinery';
-import { sizeOf } from './pod-claims.ts';
 import { scoreByShape, type ShapePoint } from './scoring-strategy.ts';
 
 /** A claim, and the PersistentVolume or CSIStorageCapacity from which it would get its space. */
@@ -18,7 +17,7 @@ export function scoreStorage(uses: readonly StorageUse[], shape: readonly ShapeP
   if (byClass.size === 0) return 0;
   let sum = 0;
   for (const ofClass of byClass.values()) {
-    const requested = totalBytes(ofClass.map(({ claim }) => sizeOf(claim)));
+    const requested = totalBytes(ofClass.map(({ claim }) => requestedStorageOf(claim)));
     const capacities = new Map(ofClass.map(({ source, capacity = '0' }) => [source, capacity]));
     sum += scoreByShape(shape, requested, totalBytes([...capacities.values()]));
   }

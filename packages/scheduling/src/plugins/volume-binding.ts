@@ -5,6 +5,7 @@ import {
   bindVolumeToClaim,
   findMatchingVolume,
   nodeReachesVolume,
+  requestedStorageOf,
   storageClassOf,
   volumeAnnotations,
 } from '@wherry/api/pod-logic';
@@ -13,7 +14,7 @@ import { createStateKey } from '../framework/cycle-state.ts';
 import type { Plugin, PodRejection } from '../framework/plugin.ts';
 import type { PodInfo } from '../state/pod-info.ts';
 import type { DriverLister } from './node-volume-limits.ts';
-import { concernsClaims, podClaimsOf, sizeOf, type ClaimLister, type PodClaims } from './pod-claims.ts';
+import { concernsClaims, podClaimsOf, type ClaimLister, type PodClaims } from './pod-claims.ts';
 import type { ShapePoint } from './scoring-strategy.ts';
 import { scoreStorage, type StorageUse } from './storage-score.ts';
 
@@ -173,7 +174,8 @@ function findCapacity(
   return storage
     .capacitiesOf(storageClassOf(claim), node)
     .find(
-      ({ maximumVolumeSize, capacity }) => compareQuantities(maximumVolumeSize ?? capacity ?? '0', sizeOf(claim)) >= 0,
+      ({ maximumVolumeSize, capacity }) =>
+        compareQuantities(maximumVolumeSize ?? capacity ?? '0', requestedStorageOf(claim)) >= 0,
     );
 }
 

@@ -1,3 +1,4 @@
+import { joinHostPort } from '@wherry/basics/ip';
 import { CommandError, NotSimulated } from '../kernel/errors.ts';
 import { type Socket, socketPair } from '../kernel/streams.ts';
 import type { Task } from '../kernel/task.ts';
@@ -59,10 +60,6 @@ export function parsePort(text: string): number {
   if (/^\d+-\d+$|^[a-z]+$/.test(text)) throw new NotSimulated(`the port ${text}`);
   if (!/^\d+$/.test(text) || Number(text) > maxPort) throw new CommandError(`bad port '${text}'`);
   return Number(text);
-}
-
-export function joinHostPort(address: string, port: number): string {
-  return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
 }
 
 /** Returns a host as `Network.listen` takes it: without brackets, and '' for all addresses. */

@@ -1,3 +1,4 @@
+import { joinHostPort } from '@wherry/basics/ip';
 import { Options } from '../commands/options.ts';
 import { CommandError, exitCodes, FileError, NotSimulated } from '../kernel/errors.ts';
 import { checkSize, chunkBytes } from '../kernel/limits.ts';
@@ -5,7 +6,7 @@ import { open } from '../kernel/open-files.ts';
 import { readAll } from '../kernel/reading.ts';
 import type { Task } from '../kernel/task.ts';
 import { decodeEscapes } from '../values/escapes.ts';
-import { connect, joinHostPort } from './connections.ts';
+import { connect } from './connections.ts';
 import {
   type ClientRequest,
   exchange,

@@ -1,8 +1,8 @@
+import { joinHostPort } from '@wherry/basics/ip';
 import { Options } from '../commands/options.ts';
 import { NotSimulated } from '../kernel/errors.ts';
 import type { DnsRecord, DnsType } from '../kernel/system.ts';
 import type { Task } from '../kernel/task.ts';
-import { joinHostPort } from './connections.ts';
 import { isAddress, lookUp, queryTimeoutMs, readResolvConf, requireHost } from './resolver.ts';
 
 const knownTypes: readonly DnsType[] = ['A', 'AAAA', 'PTR', 'SRV', 'CNAME', 'TXT'];

@@ -1,10 +1,11 @@
+import { joinHostPort } from '@wherry/basics/ip';
 import { Options } from '../commands/options.ts';
 import { Condition, untilAborted } from '../kernel/condition.ts';
 import { CommandError, NotSimulated } from '../kernel/errors.ts';
 import { chunks } from '../kernel/reading.ts';
 import type { Socket } from '../kernel/streams.ts';
 import type { Task } from '../kernel/task.ts';
-import { connect, joinHostPort, listen, parsePort } from './connections.ts';
+import { connect, listen, parsePort } from './connections.ts';
 import { requireHost } from './resolver.ts';
 
 /** The time that is left for sending after the other end has finished. */

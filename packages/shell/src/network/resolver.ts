@@ -1,4 +1,5 @@
 // Turns names into addresses, with /etc/hosts and /etc/resolv.conf.
+import { parseIp } from '@wherry/basics/ip';
 import { readHosts, readTable } from '../commands/databases.ts';
 import { CommandError } from '../kernel/errors.ts';
 import type { DnsResponse, DnsType, NetworkFailure } from '../kernel/system.ts';
@@ -67,7 +68,7 @@ export function readResolvConf(task: Task): ResolverConfiguration {
 
 /** Returns whether a host is an IPv6 or IPv4 address, and so needs no lookup. */
 export function isAddress(host: string): boolean {
-  if (host.includes(':')) return /^[\da-f:.]+$/i.test(host) && URL.canParse(`http://[${host}]`);
+  if (host.includes(':')) return parseIp(host) !== undefined;
   return /^\d{1,3}(\.\d{1,3}){3}$/.test(host) && host.split('.').every((byte) => Number(byte) < 256);
 }
 

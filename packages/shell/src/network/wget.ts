@@ -1,9 +1,10 @@
+import { joinHostPort } from '@wherry/basics/ip';
 import { Options } from '../commands/options.ts';
 import { cannotOpen, CommandError, exitCodes, withErrorPrefix } from '../kernel/errors.ts';
 import { findEntry, open } from '../kernel/open-files.ts';
 import { baseName } from '../kernel/paths.ts';
 import type { Task } from '../kernel/task.ts';
-import { connect, connectTimeoutMs, joinHostPort } from './connections.ts';
+import { connect, connectTimeoutMs } from './connections.ts';
 import { exchange, maxRedirects, mergeHeaders, parseUrl, redirection, type Target } from './http-client.ts';
 import type { HttpRequest } from './http-message.ts';
 import { resolveHost } from './resolver.ts';

@@ -1,9 +1,9 @@
 import type { EtcdCompare, EtcdOperation, EtcdTxnRequest, KeyRange } from '../interface/etcd-store.ts';
-import { ByteReader, ByteWriter } from './byte-codec.ts';
+import { BatchReader, BatchWriter } from './byte-codec.ts';
 import type { Batch, Command } from './command.ts';
 
 /*
- * The encoding of a batch, which is the data of a log entry. ByteWriter defines the encoding of the values.
+ * The encoding of a batch, which is the data of a log entry. BatchWriter defines the encoding of the values.
  *
  *   byte version, origin, sequence, settledBelow, number of commands, and the commands
  *   command: a byte for its type, and its fields in order. Flags tell which optional fields follow. An optional field
@@ -41,7 +41,7 @@ const alarmTypes = ['noSpace', 'corrupt'] as const;
 export function encodeBatch({ origin, sequence, settledBelow, commands }: Batch): Uint8Array {
   let room = 64;
   for (const command of commands) room += estimateCommandSize(command);
-  const writer = new ByteWriter(room);
+  const writer = new BatchWriter(room);
   writer.byte(codecVersion);
   writer.number(origin);
   writer.number(sequence);
@@ -56,7 +56,7 @@ export function encodeBatch({ origin, sequence, settledBelow, commands }: Batch)
  * data.
  */
 export function decodeBatch(bytes: Uint8Array): Batch {
-  const reader = new ByteReader(bytes);
+  const reader = new BatchReader(bytes);
   const version = reader.byte();
   if (version !== codecVersion) throw new RangeError(`the entry has the unknown version ${version}`);
   const origin = reader.number();
@@ -88,7 +88,7 @@ function estimateOperationSize(operation: EtcdOperation): number {
   return operation.key.length + 64 + (operation.type === 'put' ? operation.value.length : 0);
 }
 
-function writeCommand(writer: ByteWriter, command: Command): void {
+function writeCommand(writer: BatchWriter, command: Command): void {
   writer.byte(commandTypes.indexOf(command.type));
   switch (command.type) {
     case 'txn':
@@ -119,7 +119,7 @@ function writeCommand(writer: ByteWriter, command: Command): void {
   }
 }
 
-function readCommand(reader: ByteReader): Command {
+function readCommand(reader: BatchReader): Command {
   const type = enumValue(commandTypes, reader.byte());
   switch (type) {
     case 'txn':
@@ -147,7 +147,7 @@ function readCommand(reader: ByteReader): Command {
   }
 }
 
-function writeTxn(writer: ByteWriter, { compares, success, failure }: EtcdTxnRequest): void {
+function writeTxn(writer: BatchWriter, { compares, success, failure }: EtcdTxnRequest): void {
   writer.number(compares.length);
   for (const compare of compares) writeCompare(writer, compare);
   writer.number(success.length);
@@ -156,7 +156,7 @@ function writeTxn(writer: ByteWriter, { compares, success, failure }: EtcdTxnReq
   for (const operation of failure) writeOperation(writer, operation);
 }
 
-function readTxn(reader: ByteReader, depth: number): EtcdTxnRequest {
+function readTxn(reader: BatchReader, depth: number): EtcdTxnRequest {
   if (depth > maxTxnDepth) throw new RangeError('transactions are nested too deeply');
   const operation = (): EtcdOperation => readOperation(reader, depth);
   return {
@@ -172,7 +172,7 @@ function readTxn(reader: ByteReader, depth: number): EtcdTxnRequest {
  */
 const rangedCompare = 0x80;
 
-function writeCompare(writer: ByteWriter, compare: EtcdCompare): void {
+function writeCompare(writer: BatchWriter, compare: EtcdCompare): void {
   const head = compareTargets.indexOf(compare.target) | (compareOperators.indexOf(compare.op) << 3);
   writer.byte(head | (isRanged(compare) ? rangedCompare : 0));
   writeRange(writer, compare);
@@ -180,7 +180,7 @@ function writeCompare(writer: ByteWriter, compare: EtcdCompare): void {
   else writer.number(compare.value);
 }
 
-function readCompare(reader: ByteReader): EtcdCompare {
+function readCompare(reader: BatchReader): EtcdCompare {
   const head = reader.byte();
   const target = enumValue(compareTargets, head & 7);
   const op = enumValue(compareOperators, (head >> 3) & 3);
@@ -202,7 +202,7 @@ const operationFlags = {
   countOnly: 32,
 };
 
-function writeOperation(writer: ByteWriter, operation: EtcdOperation): void {
+function writeOperation(writer: BatchWriter, operation: EtcdOperation): void {
   const type = operationTypes.indexOf(operation.type);
   switch (operation.type) {
     case 'put': {
@@ -237,7 +237,7 @@ function writeOperation(writer: ByteWriter, operation: EtcdOperation): void {
   }
 }
 
-function readOperation(reader: ByteReader, depth: number): EtcdOperation {
+function readOperation(reader: BatchReader, depth: number): EtcdOperation {
   const head = reader.byte();
   const has = (bit: number): boolean => (head & bit) !== 0;
   if (head >= 64) throw new RangeError(`unknown operation ${head}`);
@@ -269,12 +269,12 @@ function isRanged({ rangeEnd }: KeyRange): boolean {
   return rangeEnd !== undefined && rangeEnd !== '';
 }
 
-function writeRange(writer: ByteWriter, { key, rangeEnd }: KeyRange): void {
+function writeRange(writer: BatchWriter, { key, rangeEnd }: KeyRange): void {
   writer.string(key);
   if (rangeEnd !== undefined && rangeEnd !== '') writer.string(rangeEnd);
 }
 
-function readRange(reader: ByteReader, isRange: boolean): KeyRange {
+function readRange(reader: BatchReader, isRange: boolean): KeyRange {
   const key = reader.string();
   return isRange ? { key, rangeEnd: reader.string() } : { key };
 }
@@ -283,7 +283,7 @@ function readRange(reader: ByteReader, isRange: boolean): KeyRange {
  * Reads a list. The list cannot have more elements than there are bytes left, so damaged data cannot cause a large
  * allocation.
  */
-function readList<T>(reader: ByteReader, read: (reader: ByteReader) => T): T[] {
+function readList<T>(reader: BatchReader, read: (reader: BatchReader) => T): T[] {
   const count = reader.count();
   const things: T[] = [];
   for (let i = 0; i < count; i++) things.push(read(reader));

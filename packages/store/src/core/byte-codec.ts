@@ -1,68 +1,21 @@
-import { readVarint, varintSize, writeVarint, type Cursor } from '@wherry/basics';
+import { ByteWriter, type Cursor, readVarint, varintSize } from '@wherry/basics';
 
-/** Writes binary data into a buffer that grows as needed. */
-export class ByteWriter {
-  #bytes: Buffer;
-  #at = 0;
-
-  /** `room` is the expected size of the output in bytes. */
-  constructor(room: number) {
-    this.#bytes = Buffer.allocUnsafe(room);
-  }
-
-  byte(value: number): void {
-    if (this.#at === this.#bytes.length) this.#grow(1);
-    this.#bytes[this.#at++] = value;
-  }
-
+/** Writes the values of a batch, whose numbers can also be negative or fractional. */
+export class BatchWriter extends ByteWriter {
   /**
    * Writes a non-negative safe integer as a varint. Other numbers are written as a float after two bytes that are not a
    * valid varint.
    */
   number(value: number): void {
-    if (!isVarint(value)) return this.#float(value);
-    if (this.#at + 8 > this.#bytes.length) this.#grow(8);
-    this.#at = writeVarint(this.#bytes, this.#at, value);
-  }
-
-  /** Writes a byte string, with one byte per character. */
-  string(value: string): void {
-    this.number(value.length);
-    if (this.#at + value.length > this.#bytes.length) this.#grow(value.length);
-    this.#at += this.#bytes.write(value, this.#at, value.length, 'latin1');
-  }
-
-  text(value: string): void {
-    this.bytes(Buffer.from(value));
-  }
-
-  bytes(value: Uint8Array): void {
-    this.number(value.length);
-    if (this.#at + value.length > this.#bytes.length) this.#grow(value.length);
-    this.#bytes.set(value, this.#at);
-    this.#at += value.length;
-  }
-
-  finish(): Uint8Array {
-    return this.#bytes.subarray(0, this.#at);
-  }
-
-  #float(value: number): void {
-    if (this.#at + 10 > this.#bytes.length) this.#grow(10);
-    this.#bytes[this.#at++] = 0x80;
-    this.#bytes[this.#at++] = 0;
-    this.#at = this.#bytes.writeDoubleLE(value, this.#at);
-  }
-
-  #grow(by: number): void {
-    const larger = Buffer.allocUnsafe(Math.max(this.#bytes.length * 2, this.#at + by + 64));
-    larger.set(this.#bytes.subarray(0, this.#at));
-    this.#bytes = larger;
+    if (isVarint(value)) return this.integer(value);
+    this.byte(0x80);
+    this.byte(0);
+    this.double(value);
   }
 }
 
-/** Reads the output of a ByteWriter. Throws RangeError if the data ends too early. */
-export class ByteReader {
+/** Reads the output of a BatchWriter. Throws RangeError if the data ends too early. */
+export class BatchReader {
   readonly #bytes: Buffer;
   readonly #cursor: Cursor;
 

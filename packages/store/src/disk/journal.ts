@@ -1,16 +1,8 @@
-import type { DiskOperation } from '@wherry/raft/disk';
+import { type DiskOperation, recordChecksum } from '@wherry/raft/disk';
 import type { ChainHistory, State } from '../core/state.ts';
 import type { AppliedCommand, KeyChange, LeaseRecord } from '../core/command.ts';
 import type { KeyVersion } from '../core/key-index.ts';
-import {
-  changeKey,
-  recordChecksum,
-  encodeChange,
-  leaseKey,
-  encodeWithChecksum,
-  summaryKey,
-  recordValue,
-} from './record.ts';
+import { changeKey, encodeChange, leaseKey, encodeWithChecksum, summaryKey, recordValue } from './record.ts';
 import { emptySummary, jsonRecordChecksum, updateSummary, type DiskSummary } from './summary.ts';
 
 /**

@@ -1,5 +1,11 @@
-import { crc32 } from 'node:zlib';
-import { corruptStoreRemedy, decodeWithChecksum as decode } from '@wherry/raft/disk';
+import {
+  checksumBytes,
+  corruptStoreRemedy,
+  decodeWithChecksum as decode,
+  isRecordIntact,
+  recordChecksum,
+  writeRecordChecksum,
+} from '@wherry/raft/disk';
 import type { KeyChange } from '../core/command.ts';
 import { asStorageError } from '../interface/storage-error.ts';
 import { StorageError } from '../interface/storage.ts';
@@ -33,9 +39,6 @@ export const summaryKey = 'z';
  *   8 f64 createRevision    24 f64 lease                 36 u32 count   44 u32 key length   u32 checksum of all bytes before
  */
 const headerBytes = 48;
-const checksumBytes = 4;
-/** The CRC of a whole record, including the CRC of its content at the end. It is the same for all intact records. */
-const intactRecordCrc = 0x2144df1c;
 
 /** The fields of a change record, without the value. */
 export interface ChangeRecord {
@@ -74,7 +77,7 @@ export function encodeChange(change: KeyChange, count: number, chain: number): B
   bytes.writeUInt32LE(keyBytes, 44);
   bytes.write(key, headerBytes, keyBytes, 'latin1');
   bytes.set(value, headerBytes + keyBytes);
-  bytes.writeUInt32LE(crc32(bytes.subarray(0, end)), end);
+  writeRecordChecksum(bytes);
   return bytes;
 }
 
@@ -103,12 +106,8 @@ export function recordValue(bytes: Buffer): Buffer {
   return bytes.subarray(headerBytes + bytes.readUInt32LE(44), bytes.length - checksumBytes);
 }
 
-export function recordChecksum(bytes: Buffer): number {
-  return bytes.readUInt32LE(bytes.length - checksumBytes);
-}
-
 export function checkChange(bytes: Buffer, revision: number, sub: number): void {
-  if (bytes.length < headerBytes + checksumBytes || crc32(bytes) !== intactRecordCrc) {
+  if (!isRecordIntact(bytes, headerBytes)) {
     throw corruptStoreError(`the record of revision ${revision} (change ${sub}) is damaged`);
   }
   if (bytes.readDoubleLE(0) !== revision || bytes.readUInt32LE(32) !== sub) {

@@ -1,12 +1,13 @@
 import {
   isDefaultStorageClass,
+  type PersistentVolumeClaim,
   persistentVolumeClaims,
   persistentVolumes,
+  type Resource,
   storageClasses,
   volumeAttributesClasses,
-  type PersistentVolumeClaim,
-  type Resource,
 } from '@wherry/api';
+import { requestedStorageOf } from '@wherry/api/pod-logic';
 import { compareQuantities, forbidden } from '@wherry/apimachinery';
 import { groupResource } from '../../registry/object-meta.ts';
 import type { Registry } from '../../registry/registry.ts';
@@ -41,7 +42,7 @@ export const persistentVolumeClaimResize: AdmissionPlugin = {
   async validate(request, registry) {
     if (request.operation !== 'UPDATE' || !isRequestFor(request, persistentVolumeClaims)) return;
     const [claim, before] = [request.object, request.old] as [PersistentVolumeClaim, PersistentVolumeClaim];
-    if (compareQuantities(sizeOf(claim), sizeOf(before)) <= 0) return;
+    if (compareQuantities(requestedStorageOf(claim), requestedStorageOf(before)) <= 0) return;
     if (await mayGrow(claim, before, registry)) return;
     throw forbidden(
       groupResource(request.served),
@@ -50,10 +51,6 @@ export const persistentVolumeClaimResize: AdmissionPlugin = {
     );
   },
 };
-
-function sizeOf({ spec }: PersistentVolumeClaim): string {
-  return spec.resources?.requests?.['storage'] ?? '0';
-}
 
 async function mayGrow(claim: PersistentVolumeClaim, before: PersistentVolumeClaim, registry: Registry) {
   const name = classOf(claim);

@@ -4,6 +4,7 @@ import type {
   CustomResourceDefinitionSpec,
   CustomResourceDefinitionVersion,
 } from '@wherry/api';
+import { validateImmutable } from '@wherry/api/validation';
 import {
   deepEqual,
   fieldForbidden,
@@ -48,11 +49,11 @@ export function validateDefinitionUpdate(
   const errors = specErrors(spec, old.spec.versions);
   // Before a definition is established, no object is stored under its names.
   if (isConditionTrue(old, 'Established')) {
-    errors.push(...immutable(spec.scope, old.spec.scope, 'spec.scope'));
-    errors.push(...immutable(spec.names.kind, old.spec.names.kind, 'spec.names.kind'));
+    errors.push(...validateImmutable(spec.scope, old.spec.scope, 'spec.scope'));
+    errors.push(...validateImmutable(spec.names.kind, old.spec.names.kind, 'spec.names.kind'));
   }
-  errors.push(...immutable(spec.group, old.spec.group, 'spec.group'));
-  errors.push(...immutable(spec.names.plural, old.spec.names.plural, 'spec.names.plural'));
+  errors.push(...validateImmutable(spec.group, old.spec.group, 'spec.group'));
+  errors.push(...validateImmutable(spec.names.plural, old.spec.names.plural, 'spec.names.plural'));
   if (spec.preserveUnknownFields === true && old.spec.preserveUnknownFields !== true) {
     const detail =
       'cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead';
@@ -79,10 +80,6 @@ function storedVersionsErrors({ spec, status }: CustomResourceDefinition): Field
   if (storage !== undefined && stored.length > 0 && !stored.includes(storage))
     errors.push(fieldInvalid('status.storedVersions', stored, `must have the storage version ${storage}`));
   return errors;
-}
-
-function immutable(value: unknown, old: unknown, field: string): FieldError[] {
-  return deepEqual(value, old) ? [] : [fieldInvalid(field, value, 'field is immutable')];
 }
 
 function specErrors(

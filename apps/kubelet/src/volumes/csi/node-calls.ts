@@ -1,7 +1,7 @@
 import { lstat, mkdir, rm, rmdir, unlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { CSIDriverSpec } from '@wherry/api';
-import { GrpcError, type GrpcStatus } from '@wherry/grpc';
+import { GrpcError, type GrpcStatus, ignoreNotFound } from '@wherry/grpc';
 import { ignoreMissing } from '../../files.ts';
 import type { CsiOptions } from '../csi-options.ts';
 import { isMounted, mountsBelow } from '../disk/mounts.ts';
@@ -62,6 +62,7 @@ export async function unstage(scope: CallScope): Promise<void> {
   const { staging, volumeHandle } = scope.file.state;
   if (staging === undefined) return;
   const request = { volumeId: volumeHandle, stagingTargetPath: publicStagingPath(scope) };
+  // A volume that no longer exists needs no undoing. Its path is still checked for a mount.
   await scope.driver.client.call('NodeUnstageVolume', request).catch(ignoreNotFound);
   await forgetStaging(scope, join(scope.rootDir, staging.path));
 }
@@ -121,11 +122,6 @@ export async function isPlainDirectory(path: string): Promise<boolean> {
 /** A call without an effect is not undone, because a driver may refuse that for the same reason, such as a wrong id. */
 async function hadNoEffect(error: unknown, path: string): Promise<boolean> {
   return isFinal(error) && (await mountsBelow(path)).length === 0;
-}
-
-/** A volume that no longer exists needs no undoing. The caller still checks that nothing is mounted. */
-function ignoreNotFound(error: unknown): void {
-  if (!(error instanceof GrpcError && error.status === 'NotFound')) throw error;
 }
 
 /** A mount is not touched, because it may be broken, for example after its FUSE process has ended. */

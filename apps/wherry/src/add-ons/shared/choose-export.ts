@@ -11,8 +11,9 @@ import { exportStatusOf, internalAddressesOf, type SharedExport, sharedExport } 
 import { wireguard } from '@wherry/api/wireguard';
 import { parseIp } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
-import { CliError, isStatusReason, UsageError } from '@wherry/command-line';
+import { CliError, UsageError } from '@wherry/command-line';
 import { exportPathEnd, isExportPath } from '@wherry/host/nfs-export';
+import { findNode } from '../../host/node-state.ts';
 import type { AddOn } from '../add-on-list.ts';
 import { readAddOnRecords } from '../add-on-record.ts';
 import { objectCreatorOf } from '../field-ownership.ts';
@@ -119,15 +120,6 @@ async function requireNode(client: RestClient, name: string): Promise<Node> {
   const node = await findNode(client, name);
   if (node === undefined) throw new CliError(`there is no node ${JSON.stringify(name)}`);
   return node;
-}
-
-async function findNode(client: RestClient, name: string): Promise<Node | undefined> {
-  try {
-    return await client.resource(nodes).get(name);
-  } catch (error) {
-    if (isStatusReason(error, 'NotFound')) return undefined;
-    throw error;
-  }
 }
 
 function locationOf({ server, path }: SharedExport): string {

@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { nfsFailureOf, nodes } from '@wherry/api';
 import { exportStatusOf, type SharedExport } from '@wherry/api/shared-export';
-import { ProgramError, runProgram } from '@wherry/basics';
+import { joinHostPort, ProgramError, runProgram } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { readSharedExport } from '../../add-ons/shared/export-status.ts';
 import type { Host } from '../../config/host.ts';
@@ -57,7 +57,7 @@ export async function probeExport(
   timeoutMs = probeTimeoutMs,
 ): Promise<Finding> {
   const { server, path, node } = wanted;
-  const source = `${server.includes(':') ? `[${server}]` : server}:${path}`;
+  const source = joinHostPort(server, path);
   const options = `soft,retry=0,nosharecache${node === undefined ? '' : ',nfsvers=4.2'}`;
   const args = ['unshare', '--mount', 'sh', '-c', probeScript, 'sh', source, options];
   const askNode = node && `run "wherry addon list", and "wherry doctor" on the node ${node}`;

@@ -6,7 +6,7 @@ import { CliError } from '@wherry/command-line';
 import { readFileIfPresent, writePublicFile } from '@wherry/pki';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { addressesInRanges, failOnProblems } from '../../checks/host-checks.ts';
-import { findNode } from '../../checks/node-state.ts';
+import { findNode } from '../../host/node-state.ts';
 import { parseEndpoint, rangeConflicts } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { hostControlPlane, type Host } from '../../config/host.ts';

@@ -2,7 +2,7 @@ import { nodes } from '@wherry/api';
 import { ProgramError } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { failOnProblems } from '../../checks/host-checks.ts';
-import { findNode } from '../../checks/node-state.ts';
+import { findNode } from '../../host/node-state.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { type Host, hostControlPlane } from '../../config/host.ts';
 import { readHost, requireHost } from '../../host/host.ts';

@@ -3,7 +3,7 @@ import { type Node, nodes } from '@wherry/api';
 import { poll, retry } from '@wherry/basics';
 import { isTemporaryFailure, type RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
-import { findNode, isNodeReadySince } from '../../checks/node-state.ts';
+import { findNode, isNodeReadySince } from '../../host/node-state.ts';
 import type { LocalNode } from './local-node.ts';
 
 type Taint = NonNullable<Node['spec']['taints']>[number];

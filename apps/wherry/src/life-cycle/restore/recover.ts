@@ -4,7 +4,7 @@ import { readStoppedMember } from '@wherry/store/backup';
 import { containsStore } from '@wherry/store/first-start';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { repairBeforeStart } from '../../checks/files/repair-files.ts';
-import { findNode } from '../../checks/node-state.ts';
+import { findNode } from '../../host/node-state.ts';
 import { apiPort } from '../../config/cluster-configuration.ts';
 import type { ControlPlane } from '../../config/control-plane.ts';
 import {

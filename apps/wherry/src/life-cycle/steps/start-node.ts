@@ -2,7 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { readyCondition } from '@wherry/api';
 import { isTemporaryFailure, type RestClient } from '@wherry/client';
 import { kubeProxyIdentity, requestClientCertificate } from '../../certs/bootstrap/request-client-certificate.ts';
-import { findNode, isNodeReadySince } from '../../checks/node-state.ts';
+import { findNode, isNodeReadySince } from '../../host/node-state.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
 import { bootstrapKubeconfigPath } from '../../daemons/host-daemons.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';

@@ -1,5 +1,5 @@
 import { localPathAffinity } from '@wherry/api';
-import { laterPodsOf, podSpecOf, type Workload } from '@wherry/diagnosis';
+import { laterPodsOf, podSpecOrEmpty, type Workload } from '@wherry/diagnosis';
 import { expect, test } from 'vitest';
 import type { ClusterObjects } from './cluster-objects.ts';
 import { moveProblem } from './move-checks.ts';
@@ -70,7 +70,7 @@ test.for<[string, (cluster: Scene) => unknown]>([
   ['anti-affinity keeps it away', ({ pods }) => (pods[0]!.spec.affinity = { podAntiAffinity: near('web') })],
   ['away from the pod web', ({ pods }) => (pods[1]!.spec.affinity = { podAntiAffinity: near('db') })],
   ['its affinity requires a pod', ({ pods }) => (pods[0]!.spec.affinity = { podAffinity: near('cache') })],
-  ['its template has the nodeName a', ({ workloads }) => (podSpecOf(workloads[0]!).nodeName = 'a')],
+  ['its template has the nodeName a', ({ workloads }) => (podSpecOrEmpty(workloads[0]!).nodeName = 'a')],
   ['no controller would create the pod db again', ({ pods }) => pods[0]!.metadata.ownerReferences!.pop()],
   [
     'belongs to a pod',

@@ -13,7 +13,7 @@ import {
 import { copiesOf } from '@wherry/api/volume-copies';
 import { isSimulatedNode } from '@wherry/api/volume-usage';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
-import { podSpecOf, whyPodsDoNotFit } from '@wherry/diagnosis';
+import { podSpecOrEmpty, whyPodsDoNotFit } from '@wherry/diagnosis';
 import {
   claimArguments,
   claimKeyOf,
@@ -113,7 +113,7 @@ function podProblem(cluster: ClusterObjects, pod: Pod, plan: MovePlan): string |
     if (failsAfterEvictions(workload as Job, evicted.length))
       return `the Job ${owner.name} would fail if its pod ${name} were evicted; wait until it ends, or use --force`;
   }
-  const pinned = workload && podSpecOf(workload).nodeName;
+  const pinned = workload && podSpecOrEmpty(workload).nodeName;
   if (!pinned || pinned === plan.to) return undefined;
   return `the pod ${name} cannot run on ${plan.to}: its template has the nodeName ${pinned}`;
 }

@@ -65,6 +65,11 @@ export function storageClassOf(object: {
   return object.metadata.annotations?.['volume.beta.kubernetes.io/storage-class'] ?? object.spec.storageClassName ?? '';
 }
 
+/** Returns the size that a claim requests, as a quantity. */
+export function requestedStorageOf({ spec }: Pick<PersistentVolumeClaim, 'spec'>): string {
+  return spec.resources?.requests?.['storage'] ?? '0';
+}
+
 export function isClaimFullyBound({ metadata, spec }: PersistentVolumeClaim): boolean {
   return Boolean(spec.volumeName) && metadata.annotations?.[volumeAnnotations.bindCompleted] !== undefined;
 }
@@ -86,7 +91,7 @@ export function isVolumeBoundToClaim(volume: PersistentVolume, { metadata }: Per
 export function volumeMismatchReason(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   const volumeSpec = volume.spec;
   const claimSpec = claim.spec;
-  const size = claimSpec.resources?.requests?.['storage'] ?? '0';
+  const size = requestedStorageOf(claim);
   if (volume.metadata.deletionTimestamp !== undefined)
     return `the volume is marked for deletion "${volume.metadata.name}"`;
   if (compareQuantities(volumeSpec.capacity?.['storage'] ?? '0', size) < 0) return 'requested PV is too small';

@@ -4,7 +4,7 @@ import type { KubeObject } from '@wherry/apimachinery';
 import type { ClusterView } from '../../cluster-view.ts';
 import { noteOn, type Fault } from '../../finding.ts';
 import { commandOn } from '../../repairs/commands.ts';
-import { allContainers, podSpecOf } from '../../repairs/pod-templates.ts';
+import { allContainers, podSpecOrEmpty } from '../../repairs/pod-templates.ts';
 import { sourcesOf } from '../../repairs/references.ts';
 import { listNames, titleOf } from '../../wording.ts';
 import type { PodContainer } from '../pod-state.ts';
@@ -17,8 +17,8 @@ export function describeLastUpdate(view: ClusterView, pod: Pod): string[] {
     .ownedBy(view.topOf(pod), 'ReplicaSet')
     .toSorted((a, b) => revisionOf(b) - revisionOf(a));
   if (last === undefined || previous === undefined || last !== view.ownerOf(pod)) return [];
-  const before = settingsOf(podSpecOf(previous));
-  const after = settingsOf(podSpecOf(last));
+  const before = settingsOf(podSpecOrEmpty(previous));
+  const after = settingsOf(podSpecOrEmpty(last));
   const changed = Object.keys({ ...before, ...after }).filter(
     (key) => JSON.stringify(before[key]) !== JSON.stringify(after[key]),
   );

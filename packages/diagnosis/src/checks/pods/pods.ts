@@ -7,7 +7,7 @@ import { logEvidence, logOf } from '../../logs.ts';
 import { setUser } from '../../messages/container-repairs.ts';
 import { podEventReasons } from '../../reasons.ts';
 import { commandOn } from '../../repairs/commands.ts';
-import { editPodsCommands, patchPodsCommands, podSpecOf } from '../../repairs/pod-templates.ts';
+import { editPodsCommands, patchPodsCommands, podSpecOrEmpty } from '../../repairs/pod-templates.ts';
 import { listNames, namesOf, sentence, titleOf } from '../../wording.ts';
 import { checkConfiguration } from './configuration.ts';
 import { checkCrashes } from './crashes.ts';
@@ -40,7 +40,7 @@ export function* checkPods(view: ClusterView): Iterable<Observation> {
       view.isMissing('Node', pod.spec.nodeName) &&
       !pod.status?.conditions &&
       !pod.status?.containerStatuses &&
-      podSpecOf(view.topOf(pod)).nodeName
+      podSpecOrEmpty(view.topOf(pod)).nodeName
     )
       yield missingNode(view, pod);
     else yield* checkBoundPod(view, pod);

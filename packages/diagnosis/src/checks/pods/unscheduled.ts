@@ -3,7 +3,7 @@ import { claimKeysOfPod, getCondition } from '@wherry/api/pod-logic';
 import type { ClusterView } from '../../cluster-view.ts';
 import { faultOf, refOf, symptomOf, type Fault, type Observation } from '../../finding.ts';
 import { createCommand, isObjectName, jsonPatchCommand, kubectl, note } from '../../repairs/commands.ts';
-import { editPodsCommands, patchPodsCommands, podSpecOf } from '../../repairs/pod-templates.ts';
+import { editPodsCommands, patchPodsCommands, podSpecOrEmpty } from '../../repairs/pod-templates.ts';
 import { typoCommands } from '../../repairs/references.ts';
 import { newClaimCommands } from '../../repairs/volumes.ts';
 import { listNames, namesOf, sentence, suggestion, titleOf } from '../../wording.ts';
@@ -81,7 +81,7 @@ function* checkUndecided(view: ClusterView, pod: Pod): Iterable<Fault> {
       cause: `${titleOf(top)} waits until the scheduling gate ${listNames(schedulingGates.map(({ name }) => name))} is removed.`,
       evidence: ['The scheduler ignores a pod that has spec.schedulingGates.'],
       repair:
-        top !== pod && podSpecOf(top).schedulingGates
+        top !== pod && podSpecOrEmpty(top).schedulingGates
           ? patchPodsCommands(top, 'remove schedulingGates', (spec) => delete spec.schedulingGates)
           : jsonPatchCommand(pod, { op: 'remove', path: '/spec/schedulingGates' }),
     });

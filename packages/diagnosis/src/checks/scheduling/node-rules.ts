@@ -27,7 +27,7 @@ import {
   podAffinityCommands,
   spreadCommands,
 } from '../../repairs/placement.ts';
-import { editPodsCommands, patchPodsCommands, podSpecOf, setPodsCommands } from '../../repairs/pod-templates.ts';
+import { editPodsCommands, patchPodsCommands, podSpecOrEmpty, setPodsCommands } from '../../repairs/pod-templates.ts';
 import { otherClaimCommands } from '../../repairs/volumes.ts';
 import { sentence, similarName, suggestion } from '../../wording.ts';
 import { describeNodeAffinity, describeRule } from './affinity.ts';
@@ -216,7 +216,7 @@ function explainLabels(view: ClusterView, pod: Pod, nodes: readonly Node[]): Exc
     .list('Node')
     .flatMap(({ metadata }) => Object.entries(metadata.labels ?? {}).map((pair) => pair.join('=')));
   const { runtimeClassName } = pod.spec;
-  const isInjected = runtimeClassName && lacking.some(([key]) => podSpecOf(top).nodeSelector?.[key] === undefined);
+  const isInjected = runtimeClassName && lacking.some(([key]) => podSpecOrEmpty(top).nodeSelector?.[key] === undefined);
   const origin = isInjected ? `, which the RuntimeClass ${runtimeClassName} adds` : '';
   const message = `its nodeSelector requires the label ${wanted}${origin}.${suggestion(wanted, present)}`;
   return [{ reason: 'NodeSelector', message, repair: selectorCommands(top, pod, nodes, present), nodes }];
@@ -270,7 +270,7 @@ function explainTaint(top: KubeObject, node: Node, { key, value, effect }: Taint
     return { reason: 'Cordoned', message: 'the node is cordoned', repair: kubectl(undefined, 'uncordon', name) };
   if (key === 'node.kubernetes.io/not-ready' || key === 'node.kubernetes.io/unreachable')
     return { reason: 'NodeNotReady', message: 'the node is not ready', repair: commandOn('describe', node) };
-  const near = podSpecOf(top).tolerations?.find((one) => one.key === key || similarName(key, [one.key ?? '']));
+  const near = podSpecOrEmpty(top).tolerations?.find((one) => one.key === key || similarName(key, [one.key ?? '']));
   const hint = near
     ? `. Its toleration is for ${near.key}${near.operator === 'Exists' ? '' : `="${near.value ?? ''}"`} with ${near.effect || 'any effect'}`
     : '';

@@ -3,6 +3,7 @@ import {
   claimKeysOfPod,
   findMatchingVolume,
   isPodActive,
+  requestedStorageOf,
   storageClassOf,
   volumeAnnotations,
   volumeMismatchReason,
@@ -13,7 +14,7 @@ import { append, type ClusterView } from '../../cluster-view.ts';
 import { faultOf, noteOn, refOf, type Explanation, type Fault } from '../../finding.ts';
 import { adviceCommands, commandOn, kubectl, note } from '../../repairs/commands.ts';
 import { localClaimOf } from '../../repairs/local-volumes.ts';
-import { patchPodsCommands, podSpecOf } from '../../repairs/pod-templates.ts';
+import { patchPodsCommands, podSpecOrEmpty } from '../../repairs/pod-templates.ts';
 import { recreateCommands } from '../../repairs/recreate.ts';
 import { classCommands, sharedClassCommands } from '../../repairs/storage-classes.ts';
 import { listNames, namesOf, sentence, suggestion, titleOf } from '../../wording.ts';
@@ -152,7 +153,7 @@ function* checkBypassedScheduler(view: ClusterView, claim: PersistentVolumeClaim
   if (!storageClass || claim.spec.volumeName || !waitsForPod(claim, storageClass)) return;
   for (const pod of usersOf(view, claim)) {
     const top = view.topOf(pod);
-    const { nodeName } = podSpecOf(top);
+    const { nodeName } = podSpecOrEmpty(top);
     if (!nodeName || view.ageMs(pod.metadata.creationTimestamp) < bindMs) continue;
     const key = 'kubernetes.io/hostname';
     yield faultOf(pod, {
@@ -172,7 +173,7 @@ function* checkBypassedScheduler(view: ClusterView, claim: PersistentVolumeClaim
 }
 
 function* checkResize(view: ClusterView, claim: PersistentVolumeClaim): Iterable<Fault> {
-  const wanted = claim.spec.resources?.requests?.['storage'] ?? '0';
+  const wanted = requestedStorageOf(claim);
   const size = claim.status?.capacity?.['storage'] ?? wanted;
   if (compareQuantities(size, wanted) >= 0) return;
   const why = view.lastEvent(claim, 'VolumeResizeFailed')?.message ?? 'its driver has not expanded the volume yet';

@@ -5,7 +5,13 @@ import type { ClusterView } from '../../cluster-view.ts';
 import { noteOn, type Explanation, type Fault } from '../../finding.ts';
 import { note, onlyIf } from '../../repairs/commands.ts';
 import { mergeArguments, recreateCommands } from '../../repairs/recreate.ts';
-import { adaptedFields, isDefaultClass, newClaimCommands, reserveCommand, type ClaimName } from '../../repairs/volumes.ts';
+import {
+  adaptedFields,
+  isDefaultClass,
+  newClaimCommands,
+  reserveCommand,
+  type ClaimName,
+} from '../../repairs/volumes.ts';
 import { listNames, namesOf, similarName } from '../../wording.ts';
 import { describeDifferences } from '../scheduling/volume-candidates.ts';
 

@@ -1,5 +1,5 @@
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '@wherry/api';
-import { claimKeysOfPod, isPodActive, storageClassOf } from '@wherry/api/pod-logic';
+import { claimKeysOfPod, isPodActive, requestedStorageOf, storageClassOf } from '@wherry/api/pod-logic';
 import { formatStorage, localPathNodeOf, type UsedVolume } from '@wherry/api/volume-usage';
 import { addQuantities, formatQuantity, quantityValue } from '@wherry/apimachinery';
 import type { ClusterView } from '../../cluster-view.ts';
@@ -53,7 +53,7 @@ function checkSpace(
 
 function checkRequest(claim: PersistentVolumeClaim, { folder }: UsedVolume): Fault | undefined {
   const { usedBytes = 0, availableBytes = 0, countTime } = folder;
-  const request = requestOf(claim);
+  const request = requestedStorageOf(claim);
   // The usage of a whole file system can include the files of others.
   if (countTime === undefined || usedBytes <= quantityValue(request)) return undefined;
   const text = `uses ${formatStorage(usedBytes)}, but requests only ${request}. It can grow by another ${formatStorage(availableBytes)}`;
@@ -64,7 +64,7 @@ function checkRequest(claim: PersistentVolumeClaim, { folder }: UsedVolume): Fau
 function growCommands(view: ClusterView, claim: PersistentVolumeClaim): string {
   if (view.get('StorageClass', storageClassOf(claim))?.allowVolumeExpansion !== true)
     return `${note('Remove files, because the StorageClass allows no expansion. To see the result:')}\n${listCommand}`;
-  const doubled = formatQuantity(addQuantities(requestOf(claim), requestOf(claim)));
+  const doubled = formatQuantity(addQuantities(requestedStorageOf(claim), requestedStorageOf(claim)));
   const advice = note('Remove files, or double the size. A volume cannot shrink again.');
   return `${advice}\n${replaceCommand(claim, '/spec/resources/requests/storage', doubled)}`;
 }
@@ -72,8 +72,4 @@ function growCommands(view: ClusterView, claim: PersistentVolumeClaim): string {
 function claimOf(view: ClusterView, { metadata, spec }: PersistentVolume): PersistentVolumeClaim | undefined {
   const claim = view.get('PersistentVolumeClaim', spec.claimRef?.name ?? '', spec.claimRef?.namespace);
   return claim?.spec.volumeName === metadata.name ? claim : undefined;
-}
-
-function requestOf({ spec }: PersistentVolumeClaim): string {
-  return spec.resources?.requests?.['storage'] ?? '0';
 }

@@ -5,7 +5,7 @@ import { formatLabelSelector, type KubeObject } from '@wherry/apimachinery';
 import type { ClusterView } from '../../cluster-view.ts';
 import { faultOf, noteOn, type Fault } from '../../finding.ts';
 import { adviceCommands, note } from '../../repairs/commands.ts';
-import { jsonPatchPodsCommands, patchPodsCommands, podSpecOf } from '../../repairs/pod-templates.ts';
+import { jsonPatchPodsCommands, patchPodsCommands, podSpecOrEmpty } from '../../repairs/pod-templates.ts';
 import { wantedPods } from '../../repairs/quotas.ts';
 import { sourcesOf, typoCommands } from '../../repairs/references.ts';
 import { namesOf, suggestion, titleOf } from '../../wording.ts';
@@ -29,7 +29,7 @@ function* checkReadinessGates(view: ClusterView, pod: Pod): Iterable<Fault> {
   const type = pod.spec.readinessGates?.find((gate) => !getCondition(conditions, gate.conditionType))?.conditionType;
   if (type === undefined || ready?.status !== 'True' || view.ageMs(ready.lastTransitionTime) < gateMs) return;
   const top = view.topOf(pod);
-  const index = podSpecOf(top).readinessGates?.findIndex((gate) => gate.conditionType === type) ?? -1;
+  const index = podSpecOrEmpty(top).readinessGates?.findIndex((gate) => gate.conditionType === type) ?? -1;
   const path = `/readinessGates/${index}`;
   const remove = jsonPatchPodsCommands(top, 'remove the readiness gate', [
     { op: 'test', path: `${path}/conditionType`, value: type },
@@ -52,7 +52,7 @@ function* checkOptionalSources(view: ClusterView, pod: Pod): Iterable<Fault> {
   const top = view.topOf(pod);
   const { namespace } = pod.metadata;
   for (const kind of ['ConfigMap', 'Secret'] as const) {
-    for (const source of sourcesOf(podSpecOf(top), kind)) {
+    for (const source of sourcesOf(podSpecOrEmpty(top), kind)) {
       const name = String(source['name'] ?? source['secretName']);
       if (!source['optional'] || !view.isMissing(kind, name, namespace)) continue;
       const names = namesOf(view.list(kind, namespace));

@@ -6,7 +6,7 @@ import { faultOf, symptomOf, type Explanation, type Observation } from '../../fi
 import { failingWebhookName, findWebhook, webhookRepair, type Webhook } from '../../network/extensions.ts';
 import { isObjectName, kubectl, note } from '../../repairs/commands.ts';
 import { podSecurityCommands } from '../../repairs/pod-security.ts';
-import { editPodsCommands, patchPodsCommands, podSpecOf } from '../../repairs/pod-templates.ts';
+import { editPodsCommands, patchPodsCommands, podSpecOrEmpty } from '../../repairs/pod-templates.ts';
 import { Allowance, parseKey, wantedPods } from '../../repairs/quotas.ts';
 import { addResourcesCommands } from '../../repairs/resources.ts';
 import { sentence, titleOf } from '../../wording.ts';
@@ -168,10 +168,15 @@ function explainQuota(view: ClusterView, owner: PodOwner, name: string, requeste
         one.message.includes(`exceeded quota: ${name},`),
     )
     .map((one) => ({
-      spec: podSpecOf(one.owner),
+      spec: podSpecOrEmpty(one.owner),
       count: wantedPods(one.owner) - view.ownedBy(one.owner, 'Pod').filter(isPodActive).length,
     }));
-  const commands = new Allowance(view, workload, name).raiseCommands(podSpecOf(owner), isRollout, amounts, waiting);
+  const commands = new Allowance(view, workload, name).raiseCommands(
+    podSpecOrEmpty(owner),
+    isRollout,
+    amounts,
+    waiting,
+  );
   // Without commands, the quota has been raised, and its status does not show it yet.
   return commands.length === 0 ? undefined : { reason, cause, repair: commands.join('\n') };
 }

@@ -5,7 +5,7 @@ import { workloadKinds, type ClusterView } from '../../cluster-view.ts';
 import { noteOn, refOf, type Fault } from '../../finding.ts';
 import { autoscaledToZeroNote } from '../../repairs/autoscaled-to-zero.ts';
 import { commandOn, createCommand, note, replaceCommand } from '../../repairs/commands.ts';
-import { jsonPatchPodsCommands, podSpecOf } from '../../repairs/pod-templates.ts';
+import { jsonPatchPodsCommands, podSpecOrEmpty } from '../../repairs/pod-templates.ts';
 import { mergeArguments, recreateCommands } from '../../repairs/recreate.ts';
 import { singleReplicaCommands } from '../../repairs/volumes.ts';
 import { listNames, namesOf, titleOf } from '../../wording.ts';
@@ -66,7 +66,7 @@ export function* checkRisks(view: ClusterView): Iterable<Fault> {
 
 /** The patch of `kubectl edit` would remove both entries of a variable, so the repair names a position. */
 function* checkVariables(workload: KubeObject): Iterable<Fault> {
-  for (const [index, { env = [] }] of podSpecOf(workload).containers.entries()) {
+  for (const [index, { env = [] }] of podSpecOrEmpty(workload).containers.entries()) {
     const entriesByName = [...Map.groupBy(env, (one) => one.name).values()];
     const conflict = entriesByName.find((entries) => new Set(entries.map(({ value }) => value)).size > 1);
     const name = conflict?.[0]?.name;
@@ -123,7 +123,7 @@ function* checkSharedClaims(view: ClusterView, workload: KubeObject): Iterable<F
   // A pod that already waits for the volume has a finding with this cause.
   if (view.podsOf(workload).some((pod) => pod.status?.phase === 'Pending' && view.lastEvent(pod, 'FailedAttachVolume')))
     return;
-  for (const { persistentVolumeClaim: source } of podSpecOf(workload).volumes ?? []) {
+  for (const { persistentVolumeClaim: source } of podSpecOrEmpty(workload).volumes ?? []) {
     const claim = source && view.get('PersistentVolumeClaim', source.claimName, workload.metadata.namespace);
     if (claim?.spec.accessModes?.join() !== 'ReadWriteOnce') continue;
     const text = `has replicas that share the claim ${claim.metadata.name}. It is ReadWriteOnce, so only one node can use it`;
@@ -162,7 +162,7 @@ function* checkCoverage(view: ClusterView, set: DaemonSet): Iterable<Fault> {
   if (!set.status?.observedGeneration || wanted >= view.list('Node').length) return;
   const { name, namespace, uid = '' } = set.metadata;
   const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'DaemonSet', name, uid, controller: true }];
-  const pod = { metadata: { name, namespace, ownerReferences }, spec: podSpecOf(set) };
+  const pod = { metadata: { name, namespace, ownerReferences }, spec: podSpecOrEmpty(set) };
   const rule = excludeNodes(view, pod).findLast(({ reason, message }) => {
     // Labels and the taints of roles leave nodes out on purpose, unless they leave out all.
     if (reason === 'NodeSelector' || reason === 'NodeAffinity') return wanted === 0;

@@ -1,4 +1,5 @@
 import type { Container, EphemeralContainer, Pod } from '@wherry/api';
+import { isMap } from '@wherry/apimachinery';
 import { CliError } from '@wherry/command-line';
 import { applyDebugProfile, type PodCopyOptions, type DebugProfileName } from './debug-profiles.ts';
 
@@ -175,10 +176,6 @@ function merge(into: unknown, from: unknown, field = ''): unknown {
     else merged.set(name, merged.has(name) ? merge(merged.get(name), value, name) : value);
   }
   return Object.fromEntries(merged);
-}
-
-function isMap(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** A requested command replaces both command and arguments of a container, except with --arguments-only. */

@@ -1,7 +1,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { waitForAbort } from '@wherry/basics';
+import { joinHostPort, waitForAbort } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import {
   portForwardProtocol,
@@ -69,13 +69,13 @@ async function listenOnAll(connection: SpdyConnection, request: PortForwardReque
         servers.push(server);
         // If the system chose the port, all addresses use the same one.
         local = (server.address() as AddressInfo).port;
-        out(`Forwarding from ${hostPort(address, local)} -> ${port.remote}\n`);
+        out(`Forwarding from ${joinHostPort(address, local)} -> ${port.remote}\n`);
         const at = { local, remote: port.remote };
         server.on('connection', (socket) => void handleConnection(connection, socket, at, requests, request));
         if (optional) ok.optional = true;
       } catch (error) {
         errors.push(
-          `unable to create listener: Error listen ${address.includes(':') ? 'tcp6' : 'tcp4'} ${hostPort(address, local)}: ${listenErrorText(error)}`,
+          `unable to create listener: Error listen ${address.includes(':') ? 'tcp6' : 'tcp4'} ${joinHostPort(address, local)}: ${listenErrorText(error)}`,
         );
         if (!optional) ok.all = false;
       }
@@ -91,10 +91,6 @@ async function listenOnAll(connection: SpdyConnection, request: PortForwardReque
     const list = ports.map(({ local, remote }) => `{${local} ${remote}}`).join(' ');
     throw new CliError(`unable to listen on any of the requested ports: [${list}]`);
   }
-}
-
-function hostPort(host: string, port: number): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
 function listenErrorText(error: unknown): string {

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { extname, join, resolve, sep } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { readStream } from '@wherry/basics';
+import { joinHostPort, readStream } from '@wherry/basics';
 import type { RestClient, StreamResponse } from '@wherry/client';
 import { CliError, statusOf } from '@wherry/command-line';
 import { type ProxyFilterFlags, createProxyFilter } from './proxy-filter.ts';
@@ -210,6 +210,6 @@ async function indexOf(directory: string): Promise<string | undefined> {
   return found?.isFile() && (await realpath(index)).startsWith(directory + sep) ? index : undefined;
 }
 
-function formatAddress({ family, address, port }: AddressInfo): string {
-  return family === 'IPv6' ? `[${address}]:${port}` : `${address}:${port}`;
+function formatAddress({ address, port }: AddressInfo): string {
+  return joinHostPort(address, port);
 }

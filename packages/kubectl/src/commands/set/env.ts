@@ -4,7 +4,7 @@ import { findApiResource, resourcePath } from '../../resources/api-resource.ts';
 import { requireResource } from '../../resources/select.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { applyObjectChange, ObjectError, readObjectsToSet, setFlags } from './object-changes.ts';
-import { matchingContainers, podSpecOf, type SetContainer } from './pod-spec.ts';
+import { matchingContainers, requirePodSpec, type SetContainer } from './pod-spec.ts';
 
 type EnvVar = NonNullable<SetContainer['env']>[number];
 
@@ -54,7 +54,7 @@ wherry set env deployment/web --list`,
     };
     if (flags.list) {
       for (const { info, object } of objects) {
-        const spec = podSpecOf(object);
+        const spec = requirePodSpec(object);
         for (const container of matchingContainers(spec.containers ?? [], flags.containers)) {
           change(container);
           invocation.out(`# ${object.kind} ${info.name}, container ${container.name}\n`);
@@ -68,7 +68,7 @@ wherry set env deployment/web --list`,
       property: 'env update to pod template',
       resultText: 'env updated',
       mutate: (object, info) => {
-        const spec = podSpecOf(object);
+        const spec = requirePodSpec(object);
         const containers = matchingContainers(spec.containers ?? [], flags.containers);
         if (containers.length === 0) {
           invocation.err(

@@ -1,6 +1,6 @@
 import { CliError, defineCommand, throwCollected } from '@wherry/command-line';
 import { applyObjectChange, readObjectsToSet, setFlags } from './object-changes.ts';
-import { podSpecOf, type SetContainer } from './pod-spec.ts';
+import { requirePodSpec, type SetContainer } from './pod-spec.ts';
 
 export const setImage = defineCommand({
   name: 'image',
@@ -33,7 +33,7 @@ Example resource specifications include:
       property: 'image update to pod template',
       resultText: 'image updated',
       mutate: (object) => {
-        const spec = podSpecOf(object);
+        const spec = requirePodSpec(object);
         const missing: unknown[] = [];
         for (const { container, image } of images) {
           const matching = [...(spec.initContainers ?? []), ...(spec.containers ?? [])].filter(hasName(container));

@@ -1,4 +1,5 @@
-import { fieldAt, type Unstructured } from '../../resources/unstructured.ts';
+import { podSpecOf } from '@wherry/api/pod-logic';
+import type { Unstructured } from '../../resources/unstructured.ts';
 import { ObjectError } from './object-changes.ts';
 
 /** Fields of a container that the `set` commands change. */
@@ -18,12 +19,8 @@ export interface SetPodSpec {
 }
 
 /** Returns the pod spec in a Pod, a workload or a CronJob. */
-export function podSpecOf(object: Unstructured): SetPodSpec {
-  const spec =
-    object.kind === 'Pod'
-      ? object['spec']
-      : (fieldAt(object, 'spec', 'jobTemplate', 'spec', 'template', 'spec') ??
-        fieldAt(object, 'spec', 'template', 'spec'));
+export function requirePodSpec(object: Unstructured): SetPodSpec {
+  const spec: unknown = podSpecOf(object);
   if (typeof spec !== 'object' || spec === null) {
     throw new ObjectError(`the object is not a pod or does not have a pod template: *v1.${object.kind}`);
   }

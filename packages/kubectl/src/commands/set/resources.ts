@@ -1,7 +1,7 @@
 import { CliError, defineCommand, string } from '@wherry/command-line';
 import { readResourceList } from '../create/namespace.ts';
 import { applyObjectChange, readObjectsToSet, setFlags } from './object-changes.ts';
-import { matchingContainers, podSpecOf } from './pod-spec.ts';
+import { matchingContainers, requirePodSpec } from './pod-spec.ts';
 
 export const setResources = defineCommand({
   name: 'resources',
@@ -29,7 +29,7 @@ wherry set resources deployment web --limits=cpu=200m,memory=512Mi`,
       property: 'resources update to pod template',
       resultText: 'resource requirements updated',
       mutate: (object) => {
-        const spec = podSpecOf(object);
+        const spec = requirePodSpec(object);
         const containers = matchingContainers(spec.containers ?? [], flags.containers);
         const init = matchingContainers(spec.initContainers ?? [], flags.containers);
         if (containers.length + init.length === 0) {

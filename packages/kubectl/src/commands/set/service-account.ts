@@ -1,6 +1,6 @@
 import { CliError, defineCommand } from '@wherry/command-line';
 import { applyObjectChange, readObjectsToSet, setFlags } from './object-changes.ts';
-import { podSpecOf } from './pod-spec.ts';
+import { requirePodSpec } from './pod-spec.ts';
 
 export const setServiceAccount = defineCommand({
   name: 'serviceaccount',
@@ -18,7 +18,7 @@ wherry set serviceaccount deployment web builder`,
       resultText: 'serviceaccount updated',
       alwaysPrint: true,
       mutate: (object) => {
-        const spec = podSpecOf(object);
+        const spec = requirePodSpec(object);
         spec.serviceAccountName = name;
         // `serviceAccount` is the deprecated name of `serviceAccountName`. The server keeps both equal.
         if (spec.serviceAccount !== undefined) spec.serviceAccount = name;

@@ -1,4 +1,4 @@
-import { bitsOf, familyOf, formatIp, joinHostPort, parseIp } from '@wherry/basics';
+import { familyOf, formatIp, hostCidr, joinHostPort, parseIp } from '@wherry/basics';
 import type { HostPort } from '../../../pod/settings/host-ports.ts';
 import type { NodeNetworkBackend } from '../network-settings.ts';
 import { podNetworkNames } from '../pod-network-names.ts';
@@ -90,7 +90,9 @@ export function podNetworkRules(
     ],
     postrouting: [
       // If a pod connects to itself through a host port, the reply must return through the node.
-      ...ports.map(({ address }): PodRule => ({ from: single(address), to: single(address), action: 'masquerade' })),
+      ...ports.map(
+        ({ address }): PodRule => ({ from: hostCidr(address), to: hostCidr(address), action: 'masquerade' }),
+      ),
       // Connections from 127.0.0.1 to host ports get the node's address, because a pod could not reply to 127.0.0.1.
       ...onlyIf(family === 4, { from: '127.0.0.0/8', output: bridge, action: 'masquerade' }),
       { from: podCidr, to: clusterCidr, action: 'return' },
@@ -111,13 +113,9 @@ function hostPortRules({ protocol, hostPort, hostIp, containerPort, address }: P
   if (hostIp === undefined) return [rule];
   const ip = parseIp(hostIp);
   if (ip?.family !== familyOf(address)) return [];
-  return [ip.value === 0n ? rule : { ...rule, to: single(formatIp(ip)) }];
+  return [ip.value === 0n ? rule : { ...rule, to: hostCidr(formatIp(ip)) }];
 }
 
 function onlyIf(condition: boolean, ...rules: PodRule[]): PodRule[] {
   return condition ? rules : [];
-}
-
-function single(address: string): string {
-  return `${address}/${bitsOf({ family: familyOf(address) })}`;
 }

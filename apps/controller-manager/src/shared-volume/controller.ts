@@ -16,13 +16,13 @@ import { usersOf, volumesOf } from '../local-path/controller.ts';
 import { hasStarted } from '../local-path/first-use.ts';
 import { changeInput, objectInput, type Cache, type Controller } from '../runner/controller.ts';
 import { provision, type SharedClaimView } from './provision.ts';
-import { reclaim, type RemovalFailures, type SharedVolumeView } from './reclaim.ts';
+import { reclaim, type RemovalAttempts, type SharedVolumeView } from './reclaim.ts';
 
 /**
  * Creates and deletes the volumes of StorageClasses with the provisioner of shared volumes. It never contacts the NFS
  * server. Queue keys of claims contain a slash, those of volumes do not.
  */
-export function sharedVolumeProvisioner(): Controller<SharedClaimView | SharedVolumeView, RemovalFailures> {
+export function sharedVolumeProvisioner(): Controller<SharedClaimView | SharedVolumeView, RemovalAttempts> {
   return {
     name: 'shared-volume-provisioner-controller',
     component: sharedVolumes.provisioner,
@@ -46,7 +46,7 @@ export function sharedVolumeProvisioner(): Controller<SharedClaimView | SharedVo
       const volume = cache.get(persistentVolumes, key);
       if (volume !== undefined && !isSharedVolume(volume)) return undefined;
       const users = volume === undefined ? [] : usersOf(volume, cache);
-      return { name: key, volume, users, nodes: cache.list(nodes), failures: memory };
+      return { name: key, volume, users, nodes: cache.list(nodes), attempts: memory };
     },
     reconcile: (view, now) => ('claim' in view ? provision(view) : reclaim(view, now)),
   };

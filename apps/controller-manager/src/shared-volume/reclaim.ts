@@ -10,14 +10,16 @@ export interface SharedVolumeView {
   /** The pods that mount the volume. Empty if the volume is already marked as used. */
   readonly users: readonly Pod[];
   readonly nodes: readonly Node[];
-  readonly failures: RemovalFailures | undefined;
+  readonly attempts: RemovalAttempts | undefined;
 }
 
-/** The failed attempts to remove the folder of one volume. */
-export interface RemovalFailures {
-  readonly count: number;
-  /** The time of the next attempt, or the time at which the current one has failed if its node does not answer. */
-  readonly untilMs: number;
+/** The attempts to remove the folder of one volume. */
+export interface RemovalAttempts {
+  readonly failures: number;
+  /** After a failure: the time of the next request. */
+  readonly retryAtMs?: number;
+  /** After a request: the time at which it has failed if its node does not answer. */
+  readonly answerDueAtMs?: number;
 }
 
 const firstRetryMs = 1_000;
@@ -27,35 +29,37 @@ const noNodeRetryMs = 30_000;
 const answerTimeoutMs = 900_000;
 
 /** Records the first use of a volume, and deletes a released one after a kubelet has removed its folder. */
-export function reclaim(view: SharedVolumeView, now: number): Plan<RemovalFailures> {
+export function reclaim(view: SharedVolumeView, now: number): Plan<RemovalAttempts> {
   const { volume, users, nodes } = view;
   const patch = withdrawRequests(view);
   if (volume === undefined) return { patch };
   const keepsFolder = volume.spec.persistentVolumeReclaimPolicy !== 'Delete';
   const hasEnded = keepsFolder ? volume.metadata.deletionTimestamp !== undefined : volume.status?.phase === 'Released';
   if (!hasEnded) return { patch: [...patch, ...markUsed(volume, users)] };
-  const isRemoved =
-    !volume.metadata.finalizers?.includes(finalizer) || nodes.some((one) => requestOn(one, view) === '');
-  if (keepsFolder || isRemoved) return { patch, ...deleteVolume(volume) };
+  if (keepsFolder || isFolderRemoved(view, volume)) return { patch, ...deleteVolume(volume) };
   const asked = nodes.find((node) => requestOn(node, view) !== undefined);
   return asked === undefined ? requestRemoval(view, volume, now) : awaitRemoval(view, volume, asked, now);
 }
 
+function isFolderRemoved(view: SharedVolumeView, volume: PersistentVolume): boolean {
+  if (!volume.metadata.finalizers?.includes(finalizer)) return true;
+  return view.nodes.some((node) => requestOn(node, view) === sharedVolumes.removedAnswer);
+}
+
 /** Asks the ready nodes in turn, because some may have no NFS client or no access. The exporting node comes first. */
-function requestRemoval(view: SharedVolumeView, volume: PersistentVolume, now: number): Plan<RemovalFailures> {
-  const { count = 0, untilMs = now } = view.failures ?? {};
-  // A longer time belongs to the request of a node that was deleted.
-  if (now < untilMs && untilMs - now <= maxRetryMs) return { remember: view.failures, requeueAfterMs: untilMs - now };
+function requestRemoval(view: SharedVolumeView, volume: PersistentVolume, now: number): Plan<RemovalAttempts> {
+  const { failures = 0, retryAtMs = now } = view.attempts ?? {};
+  if (now < retryAtMs) return { remember: view.attempts, requeueAfterMs: retryAtMs - now };
   const exporter = volume.metadata.annotations?.[sharedVolumes.nodeAnnotation];
   const rankOf = ({ metadata }: Node): string => (metadata.name === exporter ? '' : metadata.name);
   const ready = view.nodes.filter((node) => isNodeReady(node)).sort((a, b) => rankOf(a).localeCompare(rankOf(b)));
-  const node = ready[count % ready.length];
+  const node = ready[failures % ready.length];
   if (node === undefined) return { requeueAfterMs: noNodeRetryMs };
   const { nfs, mountOptions = [] } = volume.spec;
   const folder: SharedFolder = { server: nfs?.server ?? '', path: nfs?.path ?? '', mountOptions };
   return {
     patch: [annotate(node, annotationOf(view), JSON.stringify(folder))],
-    remember: { count, untilMs: now + answerTimeoutMs },
+    remember: { failures, answerDueAtMs: now + answerTimeoutMs },
   };
 }
 
@@ -64,18 +68,18 @@ function awaitRemoval(
   volume: PersistentVolume,
   node: Node,
   now: number,
-): Plan<RemovalFailures> {
-  const { count = 0, untilMs = now + answerTimeoutMs } = view.failures ?? {};
-  const answer = requestOn(node, view) ?? '';
-  const hasFailed = answer.startsWith(sharedVolumes.failurePrefix);
-  if (!hasFailed && isNodeReady(node) && now < untilMs)
-    return { remember: { count, untilMs }, requeueAfterMs: untilMs - now };
+): Plan<RemovalAttempts> {
+  const { failures = 0, answerDueAtMs = now + answerTimeoutMs } = view.attempts ?? {};
+  const answer = requestOn(node, view);
+  const hasFailed = answer !== undefined && answer.startsWith(sharedVolumes.failurePrefix);
+  if (!hasFailed && isNodeReady(node) && now < answerDueAtMs)
+    return { remember: { failures, answerDueAtMs }, requeueAfterMs: answerDueAtMs - now };
   const reason = hasFailed ? answer.slice(sharedVolumes.failurePrefix.length) : 'its kubelet does not answer';
   const message = `the node ${node.metadata.name} has not removed the folder of the volume: ${reason}`;
   return {
     patch: withdrawRequests(view),
     events: [{ about: volume, type: 'Warning', reason: 'VolumeFailedDelete', message }],
-    remember: { count: count + 1, untilMs: now + Math.min(firstRetryMs * 2 ** count, maxRetryMs) },
+    remember: { failures: failures + 1, retryAtMs: now + Math.min(firstRetryMs * 2 ** failures, maxRetryMs) },
   };
 }
 

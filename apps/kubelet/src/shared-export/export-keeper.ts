@@ -33,6 +33,17 @@ export interface KeeperOptions {
   readonly signal: AbortSignal;
 }
 
+/** The input of one update. */
+interface ExportView {
+  readonly wanted: SharedExport;
+  readonly all: readonly Node[];
+  /** The Node of this kubelet. Undefined until the apiserver has listed it. */
+  readonly own: Node | undefined;
+  readonly isServer: boolean;
+  /** Whether a missing folder may be created. This permission ends with the next report. */
+  readonly mayCreate: boolean;
+}
+
 /** Other programs can remove the rules, and the owner can repair a problem at any time. */
 const checkIntervalMs = 30_000;
 const minPauseMs = 200;
@@ -89,36 +100,60 @@ export class ExportKeeper {
   }
 
   async #sync(wanted: SharedExport): Promise<void> {
-    const { nodeName, rootDir, settings, log } = this.#options;
+    const { nodeName } = this.#options;
     const all = await this.#listNodes();
     const own = all.find(({ metadata }) => metadata.name === nodeName);
-    const annotations = own?.metadata.annotations ?? {};
     const isServer = wanted.node === nodeName;
-    const mayCreate = isServer && annotations[creationAnnotation] === wanted.path;
+    const mayCreate = isServer && own?.metadata.annotations?.[creationAnnotation] === wanted.path;
+    const view = { wanted, all, own, isServer, mayCreate };
+    const status = await this.#apply(view);
+    await this.#report(view, status);
+  }
+
+  /** Writes the rules and then the export. The status has the steps that succeeded, and the error of the next one. */
+  async #apply(view: ExportView): Promise<ExportStatus> {
     // A failed check of the rules must not take the volumes from running pods, but no rule survives a reboot.
     const hasRules = await this.#isMarkerCurrent();
-    const guarded = hasRules ? exportStatusOf(own).guarded : undefined;
-    let status: ExportStatus = { guarded, ...(isServer && { addresses: ownAddresses() }) };
+    let guarded = hasRules ? exportStatusOf(view.own).guarded : undefined;
+    const addresses = view.isServer ? ownAddresses() : undefined;
     try {
-      await this.#rules.write(guardOf(wanted, all, { nodeName, clusterCidrs: settings.clusterCidrs }));
-      this.#firstAttempt.resolve();
-      status = { ...status, guarded: wanted.server };
+      await this.#writeRules(view);
+      guarded = view.wanted.server;
       if (!hasRules) await this.#writeMarker();
-      if (!isServer) await new NfsExport(rootDir).remove();
-      else if (own !== undefined) {
-        if (!internalAddressesOf(own).includes(wanted.server))
-          throw new Error(`the volumes use the address ${wanted.server}; give it back to this node`);
-        await serveFolder({ rootDir, path: wanted.path, clients: clientsOf(wanted, all), mayCreate });
-        status = { ...status, exported: wanted.path };
-      }
+      const exported = await this.#updateExport(view);
+      return { guarded, addresses, exported };
     } catch (error) {
-      status = { ...status, problem: (error as Error).message.slice(0, maxProblemLength) };
+      return { guarded, addresses, problem: (error as Error).message.slice(0, maxProblemLength) };
     }
+  }
+
+  async #writeRules({ wanted, all }: ExportView): Promise<void> {
+    const { nodeName, settings } = this.#options;
+    await this.#rules.write(guardOf(wanted, all, { nodeName, clusterCidrs: settings.clusterCidrs }));
+    this.#firstAttempt.resolve();
+  }
+
+  /** Exports the folder on the server, and removes the export on other nodes. Returns the path that it has exported. */
+  async #updateExport({ wanted, all, own, isServer, mayCreate }: ExportView): Promise<string | undefined> {
+    const { rootDir } = this.#options;
+    if (!isServer) {
+      await new NfsExport(rootDir).remove();
+      return undefined;
+    }
+    if (own === undefined) return undefined;
+    if (!internalAddressesOf(own).includes(wanted.server))
+      throw new Error(`the volumes use the address ${wanted.server}; give it back to this node`);
+    await serveFolder({ rootDir, path: wanted.path, clients: clientsOf(wanted, all), mayCreate });
+    return wanted.path;
+  }
+
+  async #report({ own, mayCreate }: ExportView, status: ExportStatus): Promise<void> {
+    const { log } = this.#options;
     const text = JSON.stringify(status);
-    if (annotations[statusAnnotation] === text && !mayCreate) return;
+    if (own?.metadata.annotations?.[statusAnnotation] === text && !mayCreate) return;
     if (status.problem !== undefined) log.warn({ reason: status.problem }, 'export of shared volumes has a problem');
-    if (own !== undefined)
-      await this.#annotate({ [statusAnnotation]: text, ...(mayCreate && { [creationAnnotation]: null }) });
+    if (own === undefined) return;
+    await this.#annotate({ [statusAnnotation]: text, ...(mayCreate && { [creationAnnotation]: null }) });
   }
 
   async #remove(): Promise<void> {

@@ -50,7 +50,8 @@ export class SharedFolderCleaner {
 
   #requestAt(key: string): string | undefined {
     const value = key.startsWith(sharedVolumes.removalAnnotationPrefix) ? this.#annotations[key] : undefined;
-    return value && !value.startsWith(sharedVolumes.failurePrefix) ? value : undefined;
+    const isAnswer = value === sharedVolumes.removedAnswer || value?.startsWith(sharedVolumes.failurePrefix);
+    return isAnswer ? undefined : value;
   }
 
   async #answer({ name, uid }: Node['metadata'], key: string): Promise<void> {
@@ -59,7 +60,7 @@ export class SharedFolderCleaner {
     const request = this.#requestAt(key);
     if (request === undefined) return;
     const answer = await this.#remove(key, request).then(
-      () => '',
+      () => sharedVolumes.removedAnswer,
       (error: Error) => `${sharedVolumes.failurePrefix}${error.message.slice(0, maxMessageLength)}`,
     );
     const patch = { metadata: { uid, annotations: { [key]: answer } } };

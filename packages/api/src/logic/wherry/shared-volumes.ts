@@ -1,3 +1,4 @@
+import { parseIp } from '@wherry/basics/ip';
 import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
 import { volumeAnnotations } from '../upstream/volume-binding.ts';
 
@@ -12,9 +13,10 @@ export const sharedVolumes = {
   nodeAnnotation: 'shared.wherry.io/node',
   /**
    * With the name of a volume, the annotation of a Node that asks its kubelet to remove the folder. The value is a
-   * SharedFolder as JSON. The kubelet replaces it with an empty string, or with `failurePrefix` and a message.
+   * SharedFolder as JSON. The kubelet replaces it with `removedAnswer`, or with `failurePrefix` and a message.
    */
   removalAnnotationPrefix: 'remove.shared.wherry.io/',
+  removedAnswer: '',
   failurePrefix: 'failed: ',
 } as const;
 
@@ -34,7 +36,7 @@ export function sharedParametersProblem(parameters: Readonly<Record<string, stri
   const { server = '', path = '' } = parameters;
   const unknown = Object.keys(parameters).find((name) => !['server', 'path', 'node'].includes(name));
   if (unknown !== undefined) return `the parameter ${JSON.stringify(unknown)} is not one of server, path and node`;
-  if (!/^\w[\w.-]*$/.test(server) && !isIpv6Address(server))
+  if (!/^\w[\w.-]*$/.test(server) && parseIp(server) === undefined)
     return `the parameter server must be a host name or an IP address, not ${JSON.stringify(server)}`;
   if (!path.startsWith('/') || path.split('/').includes('..') || /\p{Cc}/u.test(path))
     return `the parameter path must be an absolute path, not ${JSON.stringify(path)}`;
@@ -60,8 +62,4 @@ const failureMessages: readonly (readonly [NfsFailure, RegExp])[] = [
  */
 export function nfsFailureOf(message: string): NfsFailure | undefined {
   return failureMessages.find(([, pattern]) => pattern.test(message))?.[0];
-}
-
-function isIpv6Address(text: string): boolean {
-  return /^[\da-f:.]+$/i.test(text) && URL.canParse(`http://[${text}]`);
 }

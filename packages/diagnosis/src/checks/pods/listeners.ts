@@ -1,3 +1,4 @@
+import type { Service, ServicePort } from '@wherry/api';
 import { faultOf, type Fault } from '../../finding.ts';
 import { explainTargetPort } from '../../messages/connections.ts';
 import type { Failure } from '../../messages/failure.ts';
@@ -7,19 +8,16 @@ import { titleOf } from '../../wording.ts';
 
 /** Notes a Service whose only port does not lead to the address on which a ready program listens. */
 export function* checkListeners(server: Failure): Iterable<Fault> {
-  const { view, pod, container, lines } = server;
-  // A sidecar may serve the port, and a probe that succeeds shows that the program can be reached.
-  const hasSidecar = pod.spec.containers.length > 1 || pod.spec.initContainers?.some((one) => one.restartPolicy);
-  if (hasSidecar || portOfProbe(container.readinessProbe ?? container.livenessProbe)) return;
-  // Many programs print localhost although they listen on all addresses.
-  if (lines.some((line) => line.includes('localhost')) || listenersOf(server).length === 0) return;
+  if (!logShowsAllListeners(server)) return;
+  const { view, pod, container } = server;
+  // A probe that succeeds shows that the program can be reached.
+  if (portOfProbe(container.readinessProbe ?? container.livenessProbe)) return;
   for (const service of view.list('Service', pod.metadata.namespace)) {
-    const [port, ...others] = service.spec.ports ?? [];
-    if (port === undefined || others.length > 0 || service.spec.clusterIP === 'None') continue;
-    const cause =
-      hasSelector(service) &&
-      podsOfService(view, service).includes(pod) &&
-      explainTargetPort(server, service, port, pod);
+    const port = onlyProxiedPortOf(service);
+    if (port === undefined) continue;
+    const selectsPod = hasSelector(service) && podsOfService(view, service).includes(pod);
+    if (!selectsPod) continue;
+    const cause = explainTargetPort(server, service, port, pod);
     if (!cause) continue;
     yield faultOf(service, {
       level: 'note',
@@ -30,4 +28,20 @@ export function* checkListeners(server: Failure): Iterable<Fault> {
       repair: cause.repair,
     });
   }
+}
+
+function logShowsAllListeners(server: Failure): boolean {
+  const { containers, initContainers } = server.pod.spec;
+  // A sidecar may serve the port.
+  const hasSidecar = containers.length > 1 || initContainers?.some((one) => one.restartPolicy);
+  if (hasSidecar) return false;
+  // Many programs print localhost although they listen on all addresses.
+  if (server.lines.some((line) => line.includes('localhost'))) return false;
+  return listenersOf(server).length > 0;
+}
+
+/** Returns undefined if the Service is headless or has several ports. */
+function onlyProxiedPortOf({ spec }: Service): ServicePort | undefined {
+  if (spec.clusterIP === 'None' || spec.ports?.length !== 1) return undefined;
+  return spec.ports[0];
 }

@@ -18,7 +18,7 @@ export const installSuites: readonly Suite[] = [
     level: 'all',
     minutes: 3,
     files: ['scripts/package-test'],
-    covers: ['apps/{npm-package,standalone}', 'package*.json'],
+    covers: ['apps/{check-operator,npm-package,standalone}', 'package*.json'],
     withoutRoot: true,
   },
   {

@@ -6,7 +6,7 @@ import { type Suite, suites } from './test/suites.ts';
 /** Files run in the same order each time. vitest would order them by the results of the last run. */
 class ByName extends BaseSequencer {
   override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return Promise.resolve(files.toSorted((a, b) => a.moduleId.localeCompare(b.moduleId)));
+    return Promise.resolve(files.toSorted((a, b) => a.project.name.localeCompare(b.project.name) || a.moduleId.localeCompare(b.moduleId)));
   }
 }
 

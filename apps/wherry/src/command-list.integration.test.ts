@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineCommand } from '@wherry/command-line';
+import { kubectlCommands } from '@wherry/kubectl';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { writeKubeconfig } from '@wherry/harness/control-plane/write-kubeconfig';
 import { clusterCommands } from './command-list.ts';
@@ -46,3 +47,11 @@ test.for(['image', 'etcd', 'dashboard', 'why', 'trace'])(
     expect(await serverOf(name)).toBe('https://own.test');
   },
 );
+
+test("the help lists Wherry's own commands in four groups, and then those of kubectl", async () => {
+  const { out } = await runCommand(['--help'], { folder, env: {} });
+  const groups = out.split('\n\n').filter((paragraph) => /^.* Commands.*:\n/.test(paragraph));
+  const names = groups.map((group) => group.match(/(?<=^ {2})\S+/gm));
+  expect(names.slice(0, 4).flat()).toEqual(clusterCommands.map(({ name }) => name));
+  expect(new Set(names.slice(4).flat())).toEqual(new Set(kubectlCommands.map(({ name }) => name)));
+});

@@ -1,9 +1,10 @@
 import type { CommandEntry, Io } from '@wherry/command-line';
 import { kubectlCommands } from '@wherry/kubectl';
-import { explainCommands, withHistory } from '@wherry/api-commands';
+import { diagnosisGroup, explainCommands, withHistory } from '@wherry/api-commands';
 
-/** Commands that create, operate and remove clusters. */
-export const clusterCommands: readonly CommandEntry[] = [
+type UngroupedEntry = Omit<CommandEntry, 'group'>;
+
+const localCommands: readonly UngroupedEntry[] = [
   {
     name: 'play',
     summary: 'Start a cluster with simulated nodes and its dashboard, without root or containers',
@@ -30,6 +31,19 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/set-up/node-command.ts')).nodeCommand,
   },
   {
+    name: 'envtest',
+    summary: "Print a folder for KUBEBUILDER_ASSETS, so that Go's envtest runs on Wherry",
+    load: async () => (await import('./commands/launch/envtest-command.ts')).envtestCommand,
+  },
+  {
+    name: 'check-operator',
+    summary: 'Find bugs in an operator by running it with crashes, lost answers and late events',
+    load: async () => (await import('./commands/launch/check-operator-command.ts')).checkOperatorCommand,
+  },
+];
+
+const installationCommands: readonly UngroupedEntry[] = [
+  {
     name: 'init',
     summary: 'Create a cluster, with this host as its first control plane',
     load: async () => (await import('./commands/set-up/init-command.ts')).initCommand,
@@ -45,14 +59,9 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/set-up/hosts-command.ts')).hostsCommand,
   },
   {
-    name: 'reset',
-    summary: 'Remove this host from its cluster, and undo all changes that init or join made to it',
-    load: async () => (await import('./commands/set-up/reset-command.ts')).resetCommand,
-  },
-  {
-    name: 'settings',
-    summary: 'Show or change the settings of the cluster: flags of the daemons, and backups',
-    load: async () => (await import('./commands/operate/settings-command.ts')).settingsCommand,
+    name: 'token',
+    summary: 'Manage the bootstrap tokens that hosts use to join the cluster',
+    load: async () => (await import('./commands/set-up/token-command.ts')).tokenCommand,
   },
   {
     name: 'upgrade',
@@ -60,9 +69,22 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/operate/upgrade-command.ts')).upgradeCommand,
   },
   {
-    name: 'token',
-    summary: 'Manage the bootstrap tokens that hosts use to join the cluster',
-    load: async () => (await import('./commands/set-up/token-command.ts')).tokenCommand,
+    name: 'reset',
+    summary: 'Remove this host from its cluster, and undo all changes that init or join made to it',
+    load: async () => (await import('./commands/set-up/reset-command.ts')).resetCommand,
+  },
+];
+
+const administrationCommands: readonly UngroupedEntry[] = [
+  {
+    name: 'settings',
+    summary: 'Show or change the settings of the cluster: flags of the daemons, and backups',
+    load: async () => (await import('./commands/operate/settings-command.ts')).settingsCommand,
+  },
+  {
+    name: 'addon',
+    summary: 'List, enable and disable the add-ons of the cluster',
+    load: async () => (await import('./commands/operate/addon-command.ts')).addonCommand,
   },
   {
     name: 'user',
@@ -75,9 +97,19 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/operate/certs-command.ts')).certsCommand,
   },
   {
-    name: 'addon',
-    summary: 'List, enable and disable the add-ons of the cluster',
-    load: async () => (await import('./commands/operate/addon-command.ts')).addonCommand,
+    name: 'image',
+    summary: 'Copy images from this host to the nodes without a registry, and list the images of the nodes',
+    load: async () => (await import('./commands/operate/image-command.ts')).imageCommand,
+  },
+  {
+    name: 'registries',
+    summary: 'Configure the container runtime of this host with the mirrors and authorities in registries.yaml',
+    load: async () => (await import('./commands/operate/registries-command.ts')).registriesCommand,
+  },
+  {
+    name: 'volume',
+    summary: 'Manage the data of persistent volumes',
+    load: async () => (await import('./commands/volume/volume-command.ts')).volumeCommand,
   },
   {
     name: 'backup',
@@ -95,14 +127,14 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/operate/recover-command.ts')).recoverCommand,
   },
   {
+    name: 'etcd',
+    summary: 'Manage the data store of the cluster (etcd): members, backups and alarms',
+    load: async () => (await import('./commands/etcd/etcd-command.ts')).etcdCommand,
+  },
+  {
     name: 'move',
     summary: 'Make the daemons of this host use its new IP address',
     load: async () => (await import('./commands/operate/move-command.ts')).moveCommand,
-  },
-  {
-    name: 'registries',
-    summary: 'Configure the container runtime of this host with the mirrors and authorities in registries.yaml',
-    load: async () => (await import('./commands/operate/registries-command.ts')).registriesCommand,
   },
   {
     name: 'maintain',
@@ -110,34 +142,32 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/operate/maintain-command.ts')).maintainCommand,
   },
   {
-    name: 'etcd',
-    summary: 'Manage the data store of the cluster (etcd): members, backups and alarms',
-    load: async () => (await import('./commands/etcd/etcd-command.ts')).etcdCommand,
+    name: 'stop',
+    summary: 'Stop the daemons of this host',
+    load: async () => (await import('./commands/operate/stop-command.ts')).stopCommand,
   },
   {
-    name: 'image',
-    summary: 'Copy images from this host to the nodes without a registry, and list the images of the nodes',
-    load: async () => (await import('./commands/operate/image-command.ts')).imageCommand,
-  },
-  {
-    name: 'volume',
-    summary: 'Manage the data of persistent volumes',
-    load: async () => (await import('./commands/volume/volume-command.ts')).volumeCommand,
+    name: 'restart',
+    summary: 'Restart the daemons of this host',
+    load: async () => (await import('./commands/operate/restart-command.ts')).restartCommand,
   },
   {
     name: 'supervise',
     summary: 'Run the daemons of this host and restart them when they fail, on hosts without systemd',
     load: async () => (await import('./commands/operate/supervise-command.ts')).superviseCommand,
   },
-  {
-    name: 'doctor',
-    summary: 'Check this host for problems, and suggest how to fix them',
-    load: async () => (await import('./commands/inspect/doctor-command.ts')).doctorCommand,
-  },
+];
+
+const diagnosisCommands: readonly UngroupedEntry[] = [
   {
     name: 'status',
     summary: 'Show the health of the cluster: daemons, apiservers, store members, leaders and nodes',
     load: async () => (await import('./commands/inspect/status-command.ts')).statusCommand,
+  },
+  {
+    name: 'doctor',
+    summary: 'Check this host for problems, and suggest how to fix them',
+    load: async () => (await import('./commands/inspect/doctor-command.ts')).doctorCommand,
   },
   {
     name: 'dashboard',
@@ -150,33 +180,25 @@ export const clusterCommands: readonly CommandEntry[] = [
     summary: 'Show what a lost node, a drain or a manifest would do, on a simulated copy of the cluster',
     load: async () => (await import('./commands/rehearse/rehearse-command.ts')).rehearseCommand,
   },
-  {
-    name: 'check-operator',
-    summary: 'Find bugs in an operator by running it with crashes, lost answers and late events',
-    load: async () => (await import('./commands/launch/check-operator-command.ts')).checkOperatorCommand,
-  },
-  {
-    name: 'envtest',
-    summary: "Print a folder for KUBEBUILDER_ASSETS, so that Go's envtest runs on Wherry",
-    load: async () => (await import('./commands/launch/envtest-command.ts')).envtestCommand,
-  },
-  {
-    name: 'stop',
-    summary: 'Stop the daemons of this host',
-    load: async () => (await import('./commands/operate/stop-command.ts')).stopCommand,
-  },
-  {
-    name: 'restart',
-    summary: 'Restart the daemons of this host',
-    load: async () => (await import('./commands/operate/restart-command.ts')).restartCommand,
-  },
-].map((entry) => ({ ...entry, group: 'Cluster Commands', defaultKubeconfig }));
-
-/** All commands of the program. */
-export const wherryCommands: readonly CommandEntry[] = [
-  ...withHistory(kubectlCommands).map(withVolumeMoves),
-  ...clusterCommands,
 ];
+
+/** Wherry's own commands, which kubectl does not have. */
+export const clusterCommands: readonly CommandEntry[] = [
+  ...inGroup('Local Cluster and Testing Commands', localCommands),
+  ...inGroup('Installation Commands', installationCommands),
+  ...inGroup('Administration Commands', administrationCommands),
+  ...inGroup(diagnosisGroup, diagnosisCommands),
+];
+
+/** All commands of the program, in the order of its help. */
+export const wherryCommands: readonly CommandEntry[] = [
+  ...clusterCommands,
+  ...withHistory(kubectlCommands).map(withVolumeMoves),
+];
+
+function inGroup(group: string, entries: readonly UngroupedEntry[]): CommandEntry[] {
+  return entries.map((entry) => ({ ...entry, group, defaultKubeconfig }));
+}
 
 function withVolumeMoves(entry: CommandEntry): CommandEntry {
   if (entry.name !== 'drain') return entry;

@@ -4,6 +4,8 @@ import { withHistory } from './history/with-history.ts';
 
 export { withHistory };
 
+export const diagnosisGroup = 'Diagnosis Commands';
+
 export const explainCommands: readonly CommandEntry[] = [
   {
     name: 'why',
@@ -15,7 +17,7 @@ export const explainCommands: readonly CommandEntry[] = [
     summary: 'Show who created or changed an object, which components reacted, and how long each step took',
     load: async () => (await import('./explain/trace-command.ts')).traceCommand,
   },
-].map((entry) => ({ ...entry, group: 'Cluster Commands' }));
+].map((entry) => ({ ...entry, group: diagnosisGroup }));
 
 /** The commands that need only an apiserver, and no host. */
-export const apiCommands: readonly CommandEntry[] = [...withHistory(kubectlCommands), ...explainCommands];
+export const apiCommands: readonly CommandEntry[] = [...explainCommands, ...withHistory(kubectlCommands)];

@@ -3,7 +3,7 @@ import type { Flag, Flags } from './flags.ts';
 import type { Io } from './io.ts';
 
 const howToStart = `To get started:
-  wherry play        Try a cluster with simulated nodes, on any computer
+  wherry play        Try a cluster with simulated nodes, without root or containers
   sudo wherry up     Run a real cluster on this Linux host
   sudo wherry init   Create a cluster that other hosts can join
   wherry why         Find out why something does not work

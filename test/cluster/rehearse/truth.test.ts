@@ -7,6 +7,7 @@ import { type Cluster, startCluster } from '@wherry/standalone';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { runCommand } from '../../../apps/wherry/src/testing/run-command.ts';
 import { compare, type Comparison, summarize } from './truth/comparison.ts';
+import type { Fate } from './truth/fate.ts';
 import { namespace } from './truth/manifests.ts';
 import { keyOf, type Truth } from './truth/observer.ts';
 import { placeWorkloads } from './truth/placement.ts';
@@ -63,15 +64,16 @@ test.for(scenarios)('the forecast for "$action $node" comes true', async ({ acti
 
 /**
  * Simulated pods mount nothing, so they stay ready without their NFS server. Real pods wait until it returns. The fates
- * of the export's users and their Services therefore come from this rule. All other fates are observed.
+ * of the export's users and their Services are therefore assumed.
  */
 function withHangingUsers(truth: Truth): Truth {
-  const fates = new Map(truth.fates);
+  const assumed = new Map<string, Fate>();
   for (const { name, kind = 'Deployment' } of usersOfExport) {
     for (const hanging of kind === 'CronJob' ? [kind] : [kind, 'Service'])
-      fates.set(keyOf(hanging, { namespace, name }), { verdict: 'away-for-good', recovers: false });
+      assumed.set(keyOf(hanging, { namespace, name }), { verdict: 'away-for-good', recovers: false });
   }
-  return { ...truth, fates };
+  const fates = new Map([...truth.fates].filter(([key]) => !assumed.has(key)));
+  return { ...truth, fates, assumed };
 }
 
 function mounting(claimName: string): Pick<Workload, 'pod' | 'container'> {

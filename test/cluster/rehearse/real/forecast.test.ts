@@ -128,7 +128,11 @@ async function forecast(action: 'lose' | 'drain', node: string): Promise<Scenari
 }
 
 function expectAgreement(scenario: Scenario, truth: Truth): void {
-  save(`${scenario.action}-${scenario.nodes[0]}-truth`, { ...truth, fates: Object.fromEntries(truth.fates) });
+  save(`${scenario.action}-${scenario.nodes[0]}-truth`, {
+    ...truth,
+    fates: Object.fromEntries(truth.fates),
+    assumed: Object.fromEntries(truth.assumed ?? []),
+  });
   const comparison = compare(scenario, truth);
   comparisons.push(comparison);
   expect.soft(comparison.disagreements).toEqual([]);

@@ -4,7 +4,7 @@ import { keyOf, type Truth } from './observer.ts';
 
 export interface Comparison {
   readonly action: Scenario['action'];
-  /** The true verdict of each workload and Service. */
+  /** The observed verdicts of workloads and Services, without the assumed ones. */
   readonly verdicts: readonly string[];
   readonly disagreements: readonly string[];
   /** For each workload that comes back: the time for which it is away, or else degraded. */
@@ -15,11 +15,12 @@ export interface Comparison {
 export function compare(scenario: Scenario, truth: Truth): Comparison {
   const forecasts = new Map(scenario.forecasts.map((forecast) => [keyOfEntry(forecast), forecast]));
   const disagreements: string[] = [];
-  const check = (subject: string, forecast: string, observed: string): void => {
-    if (forecast !== observed) disagreements.push(`${subject}: forecast ${forecast}; observed ${observed}`);
+  const check = (subject: string, forecast: string, expected: string): void => {
+    if (forecast !== expected) disagreements.push(`${subject}: forecast ${forecast}; expected ${expected}`);
   };
-  for (const key of new Set([...truth.fates.keys(), ...forecasts.keys()])) {
-    check(key, describeFate(forecasts.get(key)), describeFate(truth.fates.get(key)));
+  const fates = new Map([...truth.fates, ...(truth.assumed ?? [])]);
+  for (const key of new Set([...fates.keys(), ...forecasts.keys()])) {
+    check(key, describeFate(forecasts.get(key)), describeFate(fates.get(key)));
   }
   check('preempted pods', listOf(scenario.preempted.map(keyOfEntry)), listOf(truth.preempted));
   check('blockers', listOf(scenario.blockers.map(keyOfEntry)), listOf(truth.blockers));
@@ -34,7 +35,7 @@ export function compare(scenario: Scenario, truth: Truth): Comparison {
   return { action: scenario.action, verdicts, disagreements, times };
 }
 
-/** Returns the numbers of verdicts and disagreements, and the differences in time. */
+/** Returns the numbers of observed verdicts and disagreements, and the differences in time. */
 export function summarize(comparisons: readonly Comparison[]): string {
   const lines: string[] = [];
   for (const [action, group] of Map.groupBy(comparisons, (comparison) => comparison.action)) {

@@ -15,8 +15,10 @@ import { eventually } from '../../../harness/wait.ts';
 import { type Fate, fateOf, fateOfCronJob, type Sample } from './fate.ts';
 
 export interface Truth {
-  /** The keys look like `Deployment/truth/single`. */
+  /** The observed fates. The keys look like `Deployment/truth/single`. */
   readonly fates: ReadonlyMap<string, Fate>;
+  /** Fates that the test cannot observe, and derives from a rule. They are checked, but count in no figure. */
+  readonly assumed?: ReadonlyMap<string, Fate>;
   /** The keys of pods. */
   readonly preempted: readonly string[];
   /** The keys of the budgets whose pods a drain has left behind. */
@@ -104,9 +106,9 @@ export class Observer implements AsyncDisposable {
   /** Returns the truth of a cluster that has lost its API, from the uids of the pods whose containers still run. */
   finishWithoutApi(running: ReadonlySet<string>): Truth {
     this.#record(running);
-    const fates = this.#fates();
-    for (const { metadata } of this.#cronJobs) fates.set(keyOf('CronJob', metadata), fateOfCronJob(false));
-    return { fates, preempted: [...this.#preempted], blockers: [] };
+    // Without an API, the test cannot try a Job.
+    const assumed = new Map(this.#cronJobs.map(({ metadata }) => [keyOf('CronJob', metadata), fateOfCronJob(false)]));
+    return { fates: this.#fates(), assumed, preempted: [...this.#preempted], blockers: [] };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

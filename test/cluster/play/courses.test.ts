@@ -91,11 +91,3 @@ test('people get a warning about missing components, and programs that list all 
   expect(await warningOf('get pods -A -o json')).toBe('');
   expect(await warningOf('get pods -A -l app=shop')).not.toContain('Warning');
 });
-
-test('perl prints pi for the Job of the tutorial, and reports other programs', async () => {
-  await using user = await startLearner({ lifelike: true });
-  await user.kubectl(`create job pi --image=perl:5.34 -- perl -Mbignum=bpi -wle 'print bpi(2000)'`);
-  await user.kubectl(`create job sum --image=perl -- perl -e 'print 1 + 1'`);
-  await user.sees('logs job/pi', /^3\.14159\d{1988}275901\n$/);
-  await user.sees('logs job/sum', 'does not simulate the command perl');
-});

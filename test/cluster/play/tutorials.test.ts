@@ -130,7 +130,7 @@ test('Jobs: a Job, an indexed Job, a failing Job and a CronJob', async () => {
   await sees('get job fails', 'Failed', '10s');
   expect(await kubectl('get pods -l app=fails -o jsonpath={..exitCode}')).toBe('42 42');
 
-  await kubectl(`create job pi --image=perl:5.34.0 -- perl -e 'print 4 * atan2(1, 1)'`);
+  await kubectl(`create job pi --image=perl:5.34.0 -- perl -Mbignum=bpi -wle 'print bpi(2000)'`);
   await sees('get job pi', 'Complete');
   expect(await kubectl('logs job/pi')).toContain('does not simulate the command perl');
 

@@ -2,6 +2,7 @@ import { createLogger } from '@wherry/daemon';
 import { startCluster } from '@wherry/standalone';
 import { afterAll, onTestFinished } from 'vitest';
 import { SimulatedRuntime, type RuntimeOwner } from '../../../apps/standalone/src/runtime/simulated-runtime.ts';
+import { presets } from '../../../apps/standalone/src/runtime/presets.ts';
 import { Programs } from '../../../apps/standalone/src/programs/programs.ts';
 import { testWorkerContract } from '../../harness/node/runtime-contract.ts';
 
@@ -12,7 +13,7 @@ const programs = await Programs.open({
   clock: cluster.clock,
   log: createLogger('test'),
   serviceRanges: ['10.96.0.0/16'],
-  isLifelike: true,
+  preset: presets.lifelike,
   images: [],
   folder: undefined,
   trace: nothing,

@@ -2,6 +2,7 @@ import { inspect } from 'node:util';
 import type { ApiserverOptions } from '@wherry/apiserver';
 import { flags as controllerFlags } from '@wherry/controller-manager';
 import type { Settings as VerticalAutoscalerSettings } from '@wherry/vertical-pod-autoscaler/settings';
+import { presetOf, presets } from '../runtime/presets.ts';
 import type { ClusterOptions, NodeOptions } from './options.ts';
 
 type ValueType = 'array' | 'boolean' | 'function' | 'number' | 'object' | 'string';
@@ -118,7 +119,7 @@ export function checkOptions(options: ClusterOptions): void {
   for (const problem of findProblems(options, clusterRules, ''))
     process.emitWarning(`startCluster(): ${problem}`, { code: 'WHERRY_INVALID_OPTION' });
   const { verticalAutoscaler: autoscaler } = options;
-  if (autoscaler && !options.realistic && !options.programs && !options.lifelike)
+  if (autoscaler && presetOf(options) === presets.plain)
     throw new TypeError('the option "verticalAutoscaler" needs the option "realistic", which provides metrics');
   if (autoscaler && autoscaler !== true && !((autoscaler.recommenderInterval ?? Infinity) >= 1_000))
     throw new TypeError('the option "verticalAutoscaler.recommenderInterval" must be at least 1000 milliseconds');

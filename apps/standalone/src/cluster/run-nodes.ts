@@ -8,7 +8,7 @@ import type { NodeServer } from '../add-ons/node-server.ts';
 import type { Families } from '../nodes/families.ts';
 import { SimulatedNodes } from '../nodes/simulated-nodes.ts';
 import type { Programs } from '../programs/programs.ts';
-import type { NodePreset } from '../runtime/presets.ts';
+import { type NodePreset, presetOf } from '../runtime/presets.ts';
 import type { ClusterOptions, NodeOptions } from './options.ts';
 
 interface NodesContext {
@@ -35,7 +35,7 @@ export async function openPrograms(options: ClusterOptions, context: NodesContex
     ...context,
     serviceRanges: serviceRangesOf(options),
     images: programs === true ? [] : (programs.images ?? []),
-    isLifelike: options.lifelike === true,
+    preset: presetOf(options),
     folder: store === 'memory' ? undefined : join(store.path, volumesFolder),
     trace: (connection) => context.server.traceConnection(connection),
   });
@@ -54,7 +54,7 @@ export function runNodes(
     families: familiesOf(options),
     firstBackOffMs,
     isRealistic: options.realistic || preset !== undefined,
-    preset,
+    preset: preset ?? presetOf(options),
     runtime: programs,
     heartbeatMs: lostMs / 4,
     leaseDurationSeconds: Math.max(1, Math.round(lostMs / 1000)),

@@ -18,7 +18,7 @@ import { waitFor, type AbsenceCondition, type WaitCondition, type WaitOptions } 
 import { advertisedAddress, isSimulatedAddress } from '../nodes/simulated-addresses.ts';
 import { MemoryNetwork } from '../memory-network.ts';
 import type { SimulatedNodes } from '../nodes/simulated-nodes.ts';
-import type { NodePreset } from '../runtime/presets.ts';
+import { type NodePreset, presetOf } from '../runtime/presets.ts';
 import { SimulatedClock, type ClusterClock } from '../time/cluster-clock.ts';
 import { createClusterIdleWaiter } from '../time/cluster-idle-waiter.ts';
 import { createAccess } from './access.ts';
@@ -326,7 +326,7 @@ function startServer(options: ClusterOptions, context: ServerContext): Promise<A
       simulatedLogsPort: nodeServer.port,
       kubelet: { ...credentials.frontProxy.client, ca: credentials.servingCa },
     }),
-    warningFor: options.lifelike ? explainMissingComponents : undefined,
+    warningFor: presetOf(options).explainsMissingComponents ? explainMissingComponents : undefined,
     waitForNewDefinitions: true,
     shutdownGraceMs: 1_000,
     now: () => clock.epochMs(),

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { presets } from '../runtime/presets.ts';
 import { ImageCatalog } from './catalog.ts';
 import { readImages, readShippedImages } from './read-images.ts';
 
@@ -36,7 +37,7 @@ test.for([
   await expect(readImages([source as never])).rejects.toThrow(message);
 });
 
-const lifelike = new ImageCatalog(readShippedImages(), [{ names: ['shop-1'] }], true);
+const lifelike = new ImageCatalog(readShippedImages(), [{ names: ['shop-1'] }], presets.lifelike);
 const words = (text: string): string[] => text.trim().split(/\s+/);
 
 test.for(

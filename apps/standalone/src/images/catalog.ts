@@ -1,4 +1,5 @@
 import { imageBuildCommand } from '@wherry/api/pod-logic';
+import { type NodePreset, presets } from '../runtime/presets.ts';
 import { isNearMiss } from './near-miss.ts';
 import type { SimulatedImage } from './simulated-image.ts';
 
@@ -6,13 +7,17 @@ import type { SimulatedImage } from './simulated-image.ts';
 export class ImageCatalog {
   readonly #images: ReadonlyMap<string, SimulatedImage>;
   readonly #shippedNames: readonly string[];
-  readonly #isLifelike: boolean;
+  readonly #isFull: boolean;
 
-  constructor(shipped: readonly SimulatedImage[], own: readonly SimulatedImage[] = [], isLifelike = false) {
-    const images = [...shipped, ...own].filter(({ lifelike }) => isLifelike || !lifelike);
+  constructor(
+    shipped: readonly SimulatedImage[],
+    own: readonly SimulatedImage[] = [],
+    { hasFullCatalog }: NodePreset = presets.programs,
+  ) {
+    const images = [...shipped, ...own].filter(({ lifelike }) => hasFullCatalog || !lifelike);
     this.#images = new Map(images.flatMap((image) => image.names.map((name) => [shortName(name), image])));
     this.#shippedNames = [...new Set(shipped.flatMap(({ names }) => names.map((name) => split(name).name)))];
-    this.#isLifelike = isLifelike;
+    this.#isFull = hasFullCatalog;
   }
 
   find(reference: string): SimulatedImage | undefined {
@@ -24,7 +29,7 @@ export class ImageCatalog {
   pullError(reference: string, pullPolicy?: string): string | undefined {
     const { name, tag } = split(reference);
     const image = this.#entryOf(reference);
-    if (image === undefined) return this.#isLifelike ? this.#errorOfUnknown(reference, pullPolicy) : undefined;
+    if (image === undefined) return this.#isFull ? this.#errorOfUnknown(reference, pullPolicy) : undefined;
     const { tags, variants } = image;
     if (tags === undefined || reference.includes('@')) return undefined;
     const [first = '', ...others] = variants ? tag.split('-') : [tag];

@@ -26,7 +26,7 @@ import type { Families } from './families.ts';
 import type { PodAddresses } from './pod-addresses.ts';
 import type { PodHost } from './pod-host.ts';
 import type { Runtime } from '../runtime/pod-runtime.ts';
-import { presets, type NodePreset } from '../runtime/presets.ts';
+import { presetOf, type NodePreset } from '../runtime/presets.ts';
 import { SimulatedCertificates } from './simulated-certificates.ts';
 import { SimulatedPod } from './simulated-pod.ts';
 
@@ -45,9 +45,9 @@ export interface PodSettings {
   readonly firstBackOffMs: number;
   /** Whether to write events, check ConfigMaps and Secrets, run probes and read commands, as the option `realistic`. */
   readonly isRealistic?: boolean | undefined;
-  /** Runs the programs of the pods. It needs `isRealistic`. */
+  /** Runs the programs of the pods. It needs `isRealistic`, and the preset `programs` or `lifelike`. */
   readonly runtime?: Runtime | undefined;
-  /** Replaces the preset that follows from the other settings. */
+  /** Defaults to `realistic` with `isRealistic`, and otherwise to `plain`. */
   readonly preset?: NodePreset | undefined;
 }
 
@@ -238,7 +238,7 @@ export class SimulatedPods {
 
   #hostOf(key: string, { metadata: { namespace, uid = '' }, status }: Pod, node: SimulatedNode): PodHost {
     const realism = this.#realism;
-    const { runtime, preset = presetOf(this.#settings) } = this.#settings;
+    const { runtime, isRealistic, preset = presetOf({ realistic: isRealistic }) } = this.#settings;
     const previousIp = status?.podIP;
     return {
       ip: node.ip,
@@ -292,11 +292,6 @@ export class SimulatedPods {
       return { pull: { error: (error as Error).message } };
     }
   }
-}
-
-function presetOf({ runtime, isRealistic }: PodSettings): NodePreset {
-  if (runtime !== undefined) return presets.programs;
-  return isRealistic === true ? presets.realistic : presets.plain;
 }
 
 /** Keeps a new pod from getting the address of a pod that ran before the cluster was started again. */

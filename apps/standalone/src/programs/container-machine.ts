@@ -168,7 +168,7 @@ export class ContainerMachine implements ServerHost {
 
   /** Charts often load scripts from their own image. */
   #mayHaveScript(path: string): boolean {
-    if (!this.parts.shared.isLifelike || this.image !== undefined || !path.startsWith('/')) return false;
+    if (!this.parts.shared.preset.hasSystemFiles || this.image !== undefined || !path.startsWith('/')) return false;
     return !this.mountPaths.some((one) => isWithin(path, one)) && this.files.stat(path) === undefined;
   }
 
@@ -181,7 +181,7 @@ export class ContainerMachine implements ServerHost {
   #createMachine(): Machine {
     const { shared, sandbox } = this.parts;
     const { image, hostname, user } = this.setup;
-    const hidesCommands = shared.isLifelike && this.mountPaths.includes('/bin');
+    const hidesCommands = shared.preset.hasSystemFiles && this.mountPaths.includes('/bin');
     const system: System = {
       hostname,
       clock: shared.clock,
@@ -189,16 +189,16 @@ export class ContainerMachine implements ServerHost {
       network: shared.network.viewFrom(sandbox),
       memory: new Space(maxMemoryBytes, shared.memory),
       programs: programsOf(this, this.plainServer?.server),
-      withoutExtras: !shared.isLifelike,
+      withoutExtras: !shared.preset.hasShellExtras,
       hasCommand(name) {
         if (hidesCommands && (image?.commands ?? commandNames).includes(name)) return false;
         if (image?.without?.includes(name)) return false;
         return image?.commands?.includes(name) ?? true;
       },
       mayHaveScript: (path) => this.#mayHaveScript(path),
-      noteForFolder: (path) => (shared.isLifelike ? this.#noteForFolder(path) : undefined),
+      noteForFolder: (path) => (shared.preset.hasSystemFiles ? this.#noteForFolder(path) : undefined),
       readKernelFile: (path) =>
-        shared.isLifelike ? readKernelFile(path, this.parts.pod, this.#currentSpec, user) : undefined,
+        shared.preset.hasSystemFiles ? readKernelFile(path, this.parts.pod, this.#currentSpec, user) : undefined,
     };
     return new Machine(system, this.parts.neighbourOf(this.container));
   }

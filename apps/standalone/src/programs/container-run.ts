@@ -20,7 +20,7 @@ const waitsForProgram = { afterMs: Number.MAX_SAFE_INTEGER };
  * One run of a container: its first process, hooks and probes.
  *
  * If the process needs something that is not simulated, it ends there, and the container becomes a placeholder. A
- * placeholder behaves as every container does without the option `programs`. With the option `lifelike`, it also
+ * placeholder behaves as every container does without the option `programs`. With `hasStandIns`, it also
  * answers on its declared ports.
  */
 export class ContainerRun implements ContainerProgram {
@@ -208,17 +208,17 @@ export class ContainerRun implements ContainerProgram {
     serveStandIn(this.machine, notSimulated(fromBytes(what)), this.ended, (error) => this.#logFailure(error));
   }
 
-  /** With `lifelike`, a program that may be a server ends only in a Job or as an init container. */
+  /** With `hasStandIns`, a program that may be a server ends only in a Job or as an init container. */
   get #endsAsPlaceholder(): boolean {
     const { container, parts, setup } = this.machine;
     const mayBeServer = setup.image === undefined || startsServer(setup.image, setup.command);
-    const followsRestartPolicy = !(parts.shared.isLifelike && mayBeServer);
+    const followsRestartPolicy = !(parts.shared.preset.hasStandIns && mayBeServer);
     return isMeantToEnd(parts.pod, container, followsRestartPolicy);
   }
 
   get #hasStandIn(): boolean {
     const { container, parts } = this.machine;
-    return parts.shared.isLifelike && !this.#endsAsPlaceholder && Boolean(container.ports?.length);
+    return parts.shared.preset.hasStandIns && !this.#endsAsPlaceholder && Boolean(container.ports?.length);
   }
 
   get #consequence(): string {

@@ -90,7 +90,7 @@ export function setUpContainer(parts: PodParts, container: Container): Container
   const { pod, shared, volumes } = parts;
   const image = shared.images.find(container.image ?? '');
   const ids = userOf(pod, container, image);
-  const user = shared.isLifelike ? { ...ids, capabilities: capabilitiesOf(container, ids.uid) } : ids;
+  const user = shared.preset.appliesPodFields ? { ...ids, capabilities: capabilitiesOf(container, ids.uid) } : ids;
   const { memoryBytes = Infinity } = createResourceSettings(pod, container);
   const hostname = pod.spec.hostNetwork ? parts.host.node.name : podNames(pod, clusterDomain).kernelHostname;
   const services = shared.network.informers.services.store.list();
@@ -107,7 +107,7 @@ export function setUpContainer(parts: PodParts, container: Container): Container
     env: new Map([...Object.entries(defaults), ...own].map(([name, value]) => [name, toBytes(value)])),
     cwd: toBytes(container.workingDir || '/'),
     user,
-    startError: shared.isLifelike && memoryBytes < minMemoryBytes ? tooLittleMemory : undefined,
+    startError: shared.preset.appliesPodFields && memoryBytes < minMemoryBytes ? tooLittleMemory : undefined,
     createFiles(createVolume) {
       const mounts = [
         ...rootMounts(parts, container, { image, hostname }, createVolume),
@@ -168,11 +168,11 @@ function rootMounts(
     '/etc/hosts': createHostsFile(pod, fields.podIps, podNames(pod, clusterDomain)),
     '/etc/resolv.conf': createPodResolvConf(pod, dns).text,
   };
-  const rootFolders = shared.isLifelike ? (image?.rootFolders ?? usualRootFolders) : [];
+  const rootFolders = shared.preset.hasSystemFiles ? (image?.rootFolders ?? usualRootFolders) : [];
   for (const path of ['', ...folders, ...rootFolders, workingDir ?? ''])
     root.set(inRoot(path), { ...owner, mode: 0o755 });
   for (const path of Object.keys(image?.writes ?? {})) {
-    if (shared.isLifelike) root.set(inRoot(path), { ...owner, uid: image?.user ?? 0, mode: 0o755 });
+    if (shared.preset.hasSystemFiles) root.set(inRoot(path), { ...owner, uid: image?.user ?? 0, mode: 0o755 });
   }
   root.set('tmp', { ...owner, mode: 0o1777 });
   for (const [path, text] of Object.entries(files)) {

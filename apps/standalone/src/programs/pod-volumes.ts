@@ -27,6 +27,7 @@ import {
 import { VolumeSetupError, type FieldContext } from '@wherry/kubelet/pod-core';
 import { fromBytes, resolvePath, toBytes, type Inode, type Mount, type Volume } from '@wherry/shell';
 import { notSimulated, type RuntimeHost } from '../runtime/pod-runtime.ts';
+import type { NodePreset } from '../runtime/presets.ts';
 import { setVolumeGroup } from './fields/volume-group.ts';
 import type { VolumeStore } from './volume-store.ts';
 
@@ -35,8 +36,7 @@ export interface VolumeContext {
   readonly clock: Clock;
   readonly client: RestClient;
   readonly log: Logger;
-  /** Whether the option `lifelike` is set. */
-  readonly isLifelike: boolean;
+  readonly preset: NodePreset;
   readonly persistent: Informer<PersistentVolume>;
   /** Returns the name of the PersistentVolume of a claim. */
   volumeOfClaim(key: string): string | undefined;
@@ -188,12 +188,13 @@ export class PodVolumes {
     return volumeName ? this.#keyOfPersistent(volumeName) : undefined;
   }
 
-  /** A hostPath without node affinity is another folder on each node. Files saved without `lifelike` stay shared. */
+  /** A hostPath without node affinity is another folder on each node. Files saved with another preset stay shared. */
   #keyOfPersistent(volumeName: string): string {
-    const { isLifelike, persistent, volumes } = this.#context;
+    const { preset, persistent, volumes } = this.#context;
     const { hostPath, nodeAffinity } = persistent.store.get(volumeName)?.spec ?? {};
     const key = persistentKey(volumeName);
-    return isLifelike && hostPath && !nodeAffinity && !volumes.has(key) ? this.#nodeKey(hostPath.path) : key;
+    if (!preset.separatesHostPaths || !hostPath || nodeAffinity || volumes.has(key)) return key;
+    return this.#nodeKey(hostPath.path);
   }
 
   #nodeKey(path: string): string {
@@ -214,14 +215,14 @@ export class PodVolumes {
   }
 
   #stored(spec: VolumeSpec): Volume {
-    const { isLifelike, volumes } = this.#context;
-    // With `lifelike`, the event about the pod's fields names the type of the volume.
-    if (!isLifelike && !spec.emptyDir && !spec.persistentVolumeClaim && !spec.ephemeral) {
+    const { preset, volumes } = this.#context;
+    // With `appliesPodFields`, the event about the pod's fields names the type of the volume.
+    if (!preset.appliesPodFields && !spec.emptyDir && !spec.persistentVolumeClaim && !spec.ephemeral) {
       const message = notSimulated(`the content of the volume ${spec.name}`, 'It starts as an empty folder.');
       this.#host.record({ type: 'Warning', reason: 'NotSimulated', message });
     }
     const volume = volumes.get(this.#keyOf(spec) ?? this.#ownKey(spec.name));
-    if (isLifelike && !this.#mounted.has(spec.name)) this.#prepare(volume, spec);
+    if (preset.appliesPodFields && !this.#mounted.has(spec.name)) this.#prepare(volume, spec);
     this.#mounted.set(spec.name, volume);
     return volume;
   }
@@ -243,7 +244,7 @@ export class PodVolumes {
   async #renewToken(volume: Volume, spec: VolumeSpec, key: string, inode: Inode): Promise<void> {
     const projections = spec.projected?.sources?.flatMap(({ serviceAccountToken }) => serviceAccountToken ?? []);
     const projection = projections?.find(({ path }) => resolvePath('/', toBytes(path)) === `/${key}`);
-    if (!this.#context.isLifelike || !projection) return;
+    if (!this.#context.preset.appliesPodFields || !projection) return;
     const { client, log, clock } = this.#context;
     this.#tokens ??= new ServiceAccountTokens(client, log, undefined, () => clock.epochMs());
     const text = await this.#tokens.get(this.#sources.pod, projection).then(

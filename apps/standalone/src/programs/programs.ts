@@ -21,6 +21,7 @@ import { serveNodePorts } from '../network/node-ports.ts';
 import { SimulatedNetwork, type NetworkContext } from '../network/simulated-network.ts';
 import type { ContainerBehaviour } from '../runtime/behaviour.ts';
 import type { PodRuntime, Runtime, RuntimeHost } from '../runtime/pod-runtime.ts';
+import type { NodePreset } from '../runtime/presets.ts';
 import type { SharedParts } from './container-setup.ts';
 import { persistentKey } from './pod-volumes.ts';
 import { Processor } from './processor.ts';
@@ -29,7 +30,7 @@ import { VolumeStore } from './volume-store.ts';
 
 interface ProgramsContext extends NetworkContext {
   readonly log: Logger;
-  readonly isLifelike: boolean;
+  readonly preset: NodePreset;
   readonly images: readonly (string | SimulatedImage)[];
   /** The folder that keeps the files of volumes. */
   readonly folder: string | undefined;
@@ -41,7 +42,7 @@ const maxMemoryBytes = 256 << 20;
 export class Programs implements Runtime, SharedParts, AsyncDisposable {
   readonly clock: Clock;
   readonly log: Logger;
-  readonly isLifelike: boolean;
+  readonly preset: NodePreset;
   readonly network: SimulatedNetwork;
   readonly volumes: VolumeStore;
   readonly processor: Processor;
@@ -64,7 +65,7 @@ export class Programs implements Runtime, SharedParts, AsyncDisposable {
     const { client, clock, log } = context;
     this.clock = clock;
     this.log = log;
-    this.isLifelike = context.isLifelike;
+    this.preset = context.preset;
     this.client = client;
     this.#ownImages = images;
     this.network = new SimulatedNetwork(context);
@@ -78,7 +79,7 @@ export class Programs implements Runtime, SharedParts, AsyncDisposable {
 
   /** The shipped images are read for the first pod, so that they do not delay the start of the cluster. */
   get images(): ImageCatalog {
-    this.#images ??= new ImageCatalog(readShippedImages(), this.#ownImages, this.isLifelike);
+    this.#images ??= new ImageCatalog(readShippedImages(), this.#ownImages, this.preset);
     return this.#images;
   }
 

@@ -99,7 +99,7 @@ export class RunningPod implements PodRuntime, PodParts {
       this.#pause ??= startPause(this.shared.clock, this.shared.network.viewFrom(this.sandbox));
       return this.#pause;
     }
-    if (!name || !this.shared.isLifelike) return undefined;
+    if (!name || !this.shared.preset.appliesPodFields) return undefined;
     const target = this.running.find(({ machine }) => machine.container.name === name);
     if (target && !target.isPlaceholder) return target.machine.ensureProcesses();
     this.#notice(`the processes of the container ${name}`, 'The debug container sees only its own.');
@@ -107,7 +107,7 @@ export class RunningPod implements PodRuntime, PodParts {
   }
 
   noteWrite(): void {
-    if (this.#storageCheck || !this.shared.isLifelike || !hasStorageLimit(this.pod)) return;
+    if (this.#storageCheck || !this.shared.preset.appliesPodFields || !hasStorageLimit(this.pod)) return;
     this.#storageCheck = this.shared.clock.after(storageCheckMs, () => this.#checkStorage());
   }
 
@@ -143,12 +143,12 @@ export class RunningPod implements PodRuntime, PodParts {
   }
 
   get #sharesProcesses(): boolean {
-    return this.shared.isLifelike && this.pod.spec.shareProcessNamespace === true;
+    return this.shared.preset.appliesPodFields && this.pod.spec.shareProcessNamespace === true;
   }
 
   /** Reports each field once. An ephemeral container can bring further ones. */
   #reportFields(): void {
-    if (!this.shared.isLifelike || this.#checkedSpec === this.pod.spec) return;
+    if (!this.shared.preset.appliesPodFields || this.#checkedSpec === this.pod.spec) return;
     this.#checkedSpec = this.pod.spec;
     const fields = findUnsimulatedFields(this.pod.spec).filter((one) => !this.#reportedFields.includes(one));
     if (fields.length === 0) return;

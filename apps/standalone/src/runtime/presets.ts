@@ -1,4 +1,4 @@
-/** The parts of a kubelet's work that a simulated node does. */
+/** The parts of a real node's behaviour that the simulation has. */
 export interface NodePreset {
   /** Whether the node rejects pods that it cannot run, and images with an invalid name or a forbidden pull. */
   readonly checksPods: boolean;
@@ -14,9 +14,43 @@ export interface NodePreset {
   readonly sortsStatuses: boolean;
   /** Whether the node writes other events than warnings. */
   readonly writesNormalEvents: boolean;
+  /** Whether the images marked `lifelike` exist, and the pull of a misspelt or absent image fails. */
+  readonly hasFullCatalog: boolean;
+  /** Whether a server that is not simulated keeps running, with a stand-in on its declared ports. */
+  readonly hasStandIns: boolean;
+  /** Whether a container has the folders of its image and the kernel's files, and reports files that it may lack. */
+  readonly hasSystemFiles: boolean;
+  /** Whether the shell has its extra commands, such as `tar`. */
+  readonly hasShellExtras: boolean;
+  /** Whether fields such as capabilities, `fsGroup` and storage limits apply, and an event names those that do not. */
+  readonly appliesPodFields: boolean;
+  /** Whether a PersistentVolume with a hostPath and no node affinity has separate files on each node. */
+  readonly separatesHostPaths: boolean;
+  /** Whether users get a warning when they look for components that the simulation lacks, such as the pods of DNS. */
+  readonly explainsMissingComponents: boolean;
 }
 
+type PresetOption = 'realistic' | 'programs' | 'lifelike';
+
+const plain: NodePreset = {
+  checksPods: false,
+  runsProbes: false,
+  readsCommands: false,
+  endsBarePods: false,
+  stopsGracefully: false,
+  sortsStatuses: false,
+  writesNormalEvents: false,
+  hasFullCatalog: false,
+  hasStandIns: false,
+  hasSystemFiles: false,
+  hasShellExtras: false,
+  appliesPodFields: false,
+  separatesHostPaths: false,
+  explainsMissingComponents: false,
+};
+
 const realistic: NodePreset = {
+  ...plain,
   checksPods: true,
   runsProbes: true,
   readsCommands: true,
@@ -26,17 +60,25 @@ const realistic: NodePreset = {
   writesNormalEvents: true,
 };
 
-/** The presets, by the option of startCluster() that selects them. Tests of users depend on each value. */
-export const presets: Readonly<Record<'plain' | 'realistic' | 'programs', NodePreset>> = {
-  plain: {
-    checksPods: false,
-    runsProbes: false,
-    readsCommands: false,
-    endsBarePods: false,
-    stopsGracefully: false,
-    sortsStatuses: false,
-    writesNormalEvents: false,
-  },
-  realistic,
-  programs: { ...realistic, readsCommands: false },
+const programs: NodePreset = { ...realistic, readsCommands: false };
+
+const lifelike: NodePreset = {
+  ...programs,
+  hasFullCatalog: true,
+  hasStandIns: true,
+  hasSystemFiles: true,
+  hasShellExtras: true,
+  appliesPodFields: true,
+  separatesHostPaths: true,
+  explainsMissingComponents: true,
 };
+
+/** The presets, by the option of startCluster() that selects them. Tests of users depend on each value. */
+export const presets: Readonly<Record<'plain' | PresetOption, NodePreset>> = { plain, realistic, programs, lifelike };
+
+/** Returns the preset that the options select. `lifelike` includes `programs`, which includes `realistic`. */
+export function presetOf(options: Partial<Record<PresetOption, unknown>>): NodePreset {
+  if (options.lifelike) return lifelike;
+  if (options.programs) return programs;
+  return options.realistic ? realistic : plain;
+}

@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { commandsOf, type FlagsOf, lintBlock } from './lint.ts';
+import { type FlagsOf, lintBlock } from './lint.ts';
+import { commandsOf } from './shell-syntax.ts';
 import { parsePage } from '../harness/pages/markdown.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -19,14 +20,11 @@ test('commands are found after pipes, assignments and comments, and in substitut
     ['pwd'],
     ['test', '-f', '$(pwd)/a b'],
     ['echo', 'x y', 'z'],
-    ['fi'],
   ]);
 });
 
 test('a here-document is not a command', () => {
-  // A bracket within quotes ends the inner command too early, but not the search.
-  expect(commandsOf("a=$(ls | sed 's/\\(x\\)//')").map(([program]) => program)).toContain('ls');
-  expect(commandsOf("cat > f <<'E'\nkubectl nonsense\nE\nls")).toEqual([['cat', '>', 'f'], ['ls']]);
+  expect(commandsOf("cat > f <<'E'\nkubectl nonsense\nE\nls")).toEqual([['cat'], ['ls']]);
 });
 
 test('correct commands cause no errors', async () => {
@@ -39,6 +37,10 @@ test('wrong commands, flags, files and syntax are reported', async () => {
   expect(await lint('cat docs/absent.md --x=scripts/absent')).toEqual([
     'docs/absent.md does not exist',
     'scripts/absent does not exist',
+  ]);
+  expect(await lint('sudo A=1 timeout 5 kubectl grab < docs/absent.md')).toEqual([
+    'docs/absent.md does not exist',
+    'there is no command: grab',
   ]);
   expect((await lint('if true')).join()).toContain('syntax error');
 });

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { anchorsOf, parsePage } from '../harness/pages/markdown.ts';
+import { anchorsOf } from '../harness/pages/elements.ts';
+import { parsePage } from '../harness/pages/markdown.ts';
 
 const page = (...lines: string[]) => parsePage(lines.join('\n'));
 
@@ -90,6 +91,22 @@ test('blocks in lists lose the indentation of their fence', () => {
 
 test('a fence without an end is an error with its line number', () => {
   expect(() => page('', '```sh', 'a')).toThrow('line 2: the fence is never closed');
+});
+
+test('a pattern without an end is an error with its line number', () => {
+  expect(() => page('', '<!-- pattern', 'a')).toThrow('line 2: the comment is never closed');
+});
+
+test('links are found in lists, pictures and tables, but not in code', () => {
+  const { prose, rows } = page(
+    '- [a](a.md#b) ![c](c.png) `[d](d.md)`',
+    '',
+    '| e | f |',
+    '|-|-|',
+    '| [g](g.md) | h \\| i |',
+  );
+  expect(prose.flatMap(({ links }) => links)).toEqual(['a.md#b', 'c.png', 'g.md']);
+  expect(rows.at(-1)).toEqual(['[g](g.md)', 'h | i']);
 });
 
 test('headings have GitHub’s anchors', () => {

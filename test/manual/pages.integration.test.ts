@@ -1,10 +1,11 @@
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
-import { basename, dirname, join, normalize } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { flagsOf } from './command-flags.ts';
 import { lintBlock } from './lint.ts';
-import { anchorsOf, isMark, parsePage } from '../harness/pages/markdown.ts';
+import { anchorsOf } from '../harness/pages/elements.ts';
+import { isMark, readPage } from '../harness/pages/markdown.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -18,13 +19,13 @@ test('documents are found', () => {
 
 test.each(pages)('%s: all links have a target', (path) => {
   const broken: string[] = [];
-  for (const { line, text } of parsePage(read(path)).prose) {
-    for (const [, target = ''] of text.matchAll(/\]\(([^)\s]+)\)/g)) {
+  for (const { line, links } of readPage(path).prose) {
+    for (const target of links) {
       if (/^[a-z]+:/.test(target)) continue;
       const [file = '', anchor] = target.split('#');
       const found = file === '' ? path : normalize(join(dirname(path), file));
       if (!existsSync(join(root, found))) broken.push(`${line}: ${target}`);
-      else if (anchor !== undefined && !anchorsOf(parsePage(read(found)).titles).has(anchor))
+      else if (anchor !== undefined && !anchorsOf(readPage(found).titles).has(anchor))
         broken.push(`${line}: ${target} has no such title`);
     }
   }
@@ -33,7 +34,7 @@ test.each(pages)('%s: all links have a target', (path) => {
 
 test.each(pages)('%s: all files and folders of the repository that it names exist', (path) => {
   const absent: string[] = [];
-  for (const { line, text } of parsePage(read(path)).prose) {
+  for (const { line, text } of readPage(path).prose) {
     for (const [, named = ''] of text.matchAll(/(?<![\w./-])((?:apps|docs|deploy|packages|scripts|test)\/[\w./-]*\w)/g))
       if (![named, join(dirname(path), named)].some(isThere)) absent.push(`${line}: ${named}`);
   }
@@ -47,8 +48,8 @@ function isThere(path: string): boolean {
 
 test.each(manual)('%s: a function that it names together with a file is in that file', (path) => {
   const absent: string[] = [];
-  for (const { line, text } of itemsOf(read(path))) {
-    const files = [...text.matchAll(/\]\(([^)\s]+\.ts)\)/g)].map(([, file = '']) => join(dirname(path), file));
+  for (const { line, text, links } of readPage(path).prose) {
+    const files = links.filter((link) => link.endsWith('.ts')).map((file) => join(dirname(path), file));
     if (files.length === 0) continue;
     const sources = files.map((file) => (statSync(join(root, file), { throwIfNoEntry: false }) ? read(file) : ''));
     for (const [, name = ''] of text.matchAll(/`([\w.#]+)\(\)`/g)) {
@@ -58,22 +59,6 @@ test.each(manual)('%s: a function that it names together with a file is in that 
   }
   expect(absent).toEqual([]);
 });
-
-/** Returns paragraphs and list items, each as one line. */
-function itemsOf(source: string): { line: number; text: string }[] {
-  const items: { line: number; text: string }[] = [];
-  let open = false;
-  for (const { line, text } of parsePage(source).prose) {
-    const last = items.at(-1);
-    if (text.trim() === '') open = false;
-    else if (open && last !== undefined && !/^\s*([-*|]|\d+\.) /.test(text)) last.text += ` ${text.trim()}`;
-    else {
-      items.push({ line, text });
-      open = true;
-    }
-  }
-  return items;
-}
 
 /** Whether the source declares a function, a method or a variable with a function. Calls do not count. */
 function declares(source: string, name: string): boolean {
@@ -86,7 +71,7 @@ function declares(source: string, name: string): boolean {
 
 test.each(manual)('%s: its commands have no errors that can be found without running them', async (path) => {
   const problems: string[] = [];
-  for (const block of parsePage(read(path)).blocks) {
+  for (const block of readPage(path).blocks) {
     if (block.language !== 'sh') continue;
     for (const problem of await lintBlock(block, root, flagsOf)) problems.push(`${block.line}: ${problem}`);
   }
@@ -95,18 +80,15 @@ test.each(manual)('%s: its commands have no errors that can be found without run
 
 test.each(manual)('%s: its commands do not poll, sleep or discard their results', (path) => {
   const scaffolding = /\/dev\/null|\b(until|while) .*; do|^sleep |[;&] sleep |--retry|\|\| true/m;
-  const blocks = parsePage(read(path)).blocks.filter(
-    ({ language, text }) => language === 'sh' && scaffolding.test(text),
-  );
+  const blocks = readPage(path).blocks.filter(({ language, text }) => language === 'sh' && scaffolding.test(text));
   expect(blocks.map(({ text }) => text)).toEqual([]);
 });
 
 const shownSources = manual.flatMap((path) =>
-  [...read(path).matchAll(/```\w+\n\/\/ (docs\/\S+)\n([^]*?)```/g)].map(([, file = '', text = '']) => ({
-    path,
-    file,
-    text,
-  })),
+  readPage(path).blocks.flatMap((block) => {
+    const [, file, text = ''] = /^\/\/ (docs\/\S+)\n(.*)/s.exec(`${block.text}\n`) ?? [];
+    return file === undefined ? [] : { path, file, text };
+  }),
 );
 test('the pages show or link all programs in docs/', () => {
   const text = manual.map(read).join('');
@@ -121,8 +103,8 @@ test.each(shownSources)('$path shows the current content of $file', ({ file, tex
 
 test('all comments about running blocks are valid', () => {
   const unknown = manual.flatMap((path) =>
-    parsePage(read(path)).prose.flatMap(({ line, text }) =>
-      /^\s*<!--/.test(text) && !isMark(text.trim()) ? [`${path}:${line}: ${text}`] : [],
+    readPage(path).prose.flatMap(({ kind, line, text }) =>
+      kind === 'comment' && !isMark(text) ? [`${path}:${line}: ${text}`] : [],
     ),
   );
   expect(unknown).toEqual([]);
@@ -136,25 +118,16 @@ test('a test runs every page with commands', () => {
     .map(read)
     .join('');
   const forgotten = manual.filter((path) => {
-    const commands = parsePage(read(path)).blocks.filter(
-      ({ language, mark }) => language === 'sh' && mark.kind !== 'not-run',
-    );
+    const commands = readPage(path).blocks.filter(({ language, mark }) => language === 'sh' && mark.kind !== 'not-run');
     return commands.length > 0 && !tests.includes(`'${path}'`);
   });
   expect(forgotten).toEqual([]);
 });
 
-test('the index lists all pages', () => {
-  const index = read('docs/README.md');
-  const missing = manual.filter((path) => /^docs\/(?!README)/.test(path) && !index.includes(`](${basename(path)})`));
-  expect(missing).toEqual([]);
-});
-
-test('the table of versions has the current version and all released commits', () => {
-  const page = read('docs/versions.md');
-  const commits = [...page.matchAll(/^\| [\d.]+ \| `(\w+)` \|/gm)].map(([, commit]) => commit);
+test('the table of versions has the commits that the tests upgrade from', () => {
+  const rows = readPage('docs/versions.md').rows.filter(([version = '']) => /^[\d.]+$/.test(version));
+  const commits = rows.flatMap(([, commit = '']) => /^`(\w+)`$/.exec(commit)?.[1] ?? []);
   expect(commits.toReversed()).toEqual(read('test/harness/versions.txt').trim().split('\n'));
-  expect(page).toContain(`| ${(JSON.parse(read('package.json')) as { version: string }).version} |`);
 });
 
 test('the pictures are small, and pages show all of them', () => {

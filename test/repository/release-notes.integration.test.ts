@@ -2,6 +2,7 @@ import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { readPage } from '../harness/pages/markdown.ts';
 import { checkoutRoot } from '../harness/programs.ts';
 import { type Result, run } from '../harness/run.ts';
 
@@ -39,8 +40,9 @@ test.each([
 });
 
 test('the changelog has the versions and dates of the manual, and starts with the version of package.json', () => {
-  const sections = [...read('CHANGELOG.md').matchAll(/^## (.*)/gm)].map(([, title]) => title);
-  const rows = [...read('docs/versions.md').matchAll(/^\| (\d+\.\d+\.\S+) \|[^|]*\| ([^|]+) \|$/gm)];
-  expect(sections).toEqual(rows.map(([, number, date]) => `${number} (${date})`));
+  const startsWithVersion = (text = ''): boolean => /^\d+\.\d+\.\d/.test(text);
+  const sections = readPage('CHANGELOG.md').titles.filter(startsWithVersion);
+  const rows = readPage('docs/versions.md').rows.filter((cells) => cells.length === 3 && startsWithVersion(cells[0]));
+  expect(sections).toEqual(rows.map(([number, , date]) => `${number} (${date})`));
   expect(sections[0]?.split(' ')[0]).toBe(version);
 });

@@ -4,7 +4,8 @@ import { gzipSync } from 'node:zlib';
 import type { Page } from 'playwright-core';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { openWindow, startBrowser } from '../harness/open-page.ts';
-import { anchorsOf, parsePage } from '../harness/pages/markdown.ts';
+import { anchorsOf } from '../harness/pages/elements.ts';
+import { parsePage } from '../harness/pages/markdown.ts';
 import { checkoutRoot } from '../harness/programs.ts';
 import { servePlayground } from '../harness/serve-playground.ts';
 import { search, visit } from './visit.ts';
@@ -61,7 +62,7 @@ test("each page fits a phone, and has all its code, its diagrams, GitHub's ancho
     const { titles, blocks, prose } = parsePage(readFileSync(join(checkoutRoot, source), 'utf8'));
     const diagrams = blocks.filter(({ language }) => language === 'mermaid');
     const code = blocks.filter((block) => !diagrams.includes(block)).map(({ text }) => text.trim());
-    const placeholders = prose.flatMap(({ text }) => text.match(/\{\{.*?\}\}|(?<!^)<\w+>/g) ?? []);
+    const placeholders = prose.flatMap(({ text }) => text.match(/\{\{.*?\}\}|(?<!^)<\w+>/gm) ?? []);
     expect.soft(shown.width, path).toBeLessThanOrEqual(390);
     expect
       .soft(

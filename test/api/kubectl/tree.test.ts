@@ -1,17 +1,20 @@
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { codeSpansOf } from '../../harness/pages/elements.ts';
+import { readPage } from '../../harness/pages/markdown.ts';
 import { checkoutRoot } from '../../harness/programs.ts';
 import { treeOfKubectl, treeOfWherry } from './tree.ts';
 
-const manual = readFileSync(`${checkoutRoot}docs/stock-clients.md`, 'utf8');
+const { rows } = readPage('docs/stock-clients.md');
 const ours = await treeOfWherry();
 const longNames: Record<string, string> = { '-f': '--filename', '-k': '--kustomize', '-R': '--recursive' };
 
 /** Reads entries such as `kuberc`, `--profile` and `exec -f` from a row of the manual's table. */
 function readRow(title: string) {
-  const [, cell] = new RegExp(`^\\| ${title} \\| ([^.|]*)`, 'm').exec(manual)!;
-  return [...cell!.matchAll(/`([^`]+)`/g)].map(([, text]) => {
-    const { command = [], flags = [] } = Object.groupBy(text!.split(' '), (word) =>
+  const [, cell = ''] = rows.find(([first]) => first === title)!;
+  const [firstSentence = ''] = cell.split('.');
+  return codeSpansOf(firstSentence).map((text) => {
+    const { command = [], flags = [] } = Object.groupBy(text.split(' '), (word) =>
       word.startsWith('-') ? 'flags' : 'command',
     );
     const covers = ([path, flag]: string[]) =>

@@ -1,3 +1,8 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkoutRoot } from '../programs.ts';
+import { type Element, elementsOf, type Fence, type Prose } from './elements.ts';
+
 /** How to run a block of commands. An HTML comment directly before the block sets it. */
 export type Mark =
   | { readonly kind: 'run' }
@@ -44,8 +49,10 @@ export interface Output {
 export interface Page {
   readonly titles: readonly string[];
   readonly blocks: readonly Block[];
-  /** All lines outside of code blocks and patterns. */
-  readonly prose: readonly { readonly line: number; readonly text: string }[];
+  /** Everything outside of code blocks and patterns. */
+  readonly prose: readonly Prose[];
+  /** The cells of the rows of all tables, including their headers. */
+  readonly rows: readonly (readonly string[])[];
 }
 
 const notRun = /^<!-- not run: (.+) -->$/;
@@ -55,78 +62,67 @@ const otherTerminal = '<!-- in another terminal -->';
 const shownThere = '<!-- the other terminal shows -->';
 const repeats = '<!-- repeat until it matches -->';
 const later = /^<!-- (\d+) seconds later -->$/;
-const patternStart = /^<!-- pattern(?:, show (\d+) lines)?$/;
+const patternComment = /^<!-- pattern(?:, show (\d+) lines)?\n(.*)\n-->$/s;
 
 /** Whether a comment is one of those that set how a block runs. */
 export function isMark(comment: string): boolean {
   return markOf(comment) !== undefined || [shownThere, repeats].includes(comment) || later.test(comment);
 }
 
-/** Reads the parts of a page that the tests need. Fences within lists may be indented. */
+/** Reads a page of this checkout, such as docs/install.md. */
+export function readPage(path: string): Page {
+  return parsePage(readFileSync(join(checkoutRoot, path), 'utf8'));
+}
+
+/** Returns the first code block of a page that contains the text. @throws {Error} if there is none */
+export function blockWith({ blocks, titles }: Page, text: string): string {
+  const block = blocks.find((one) => one.text.includes(text));
+  if (block === undefined) throw new Error(`the page "${titles[0]}" has no code block with ${text}`);
+  return block.text;
+}
+
+/** Gives each block of commands its marks and its output. */
 export function parsePage(source: string): Page {
   const titles: string[] = [];
   const blocks: Block[] = [];
-  const prose: { line: number; text: string }[] = [];
-  const lines = source.split('\n');
+  const prose: Prose[] = [];
+  const elements = elementsOf(source);
   let comments: string[] = [];
-  let last: 'block' | 'prose' = 'prose';
-  for (let at = 0; at < lines.length; at++) {
-    const text = lines[at] ?? '';
-    const fence = /^\s*```(\S*)\s*$/.exec(text);
-    if (fence === null) {
-      const title = /^#+ (.*)$/.exec(text)?.[1];
-      if (title !== undefined) titles.push(title);
-      prose.push({ line: at + 1, text });
-      if (text.trim() === '') continue;
-      comments = text.trim().startsWith('<!--') ? [...comments, text.trim()] : [];
-      if (comments.length === 0) last = 'prose';
+  let followsBlock = false;
+  let endOfOutput = 0;
+  for (const [index, element] of elements.entries()) {
+    const { line, text } = element;
+    if (line <= endOfOutput) continue;
+    if (element.kind !== 'fence') {
+      prose.push(element);
+      if (element.kind === 'heading') titles.push(text);
+      if (element.kind !== 'comment') followsBlock = false;
+      comments = element.kind === 'comment' ? [...comments, text] : [];
       continue;
     }
-    const language = fence[1] ?? '';
+    const { language } = element;
     const before = blocks.at(-1);
     const isElsewhere = comments.includes(shownThere);
-    if (language === 'text' && before?.language === 'sh' && (isElsewhere || last === 'block')) {
-      const output = readOutput(lines, at);
+    if (language === 'text' && before?.language === 'sh' && (isElsewhere || followsBlock)) {
+      const output = readOutput(element, elements[index + 1]);
       const added = isElsewhere ? { shownElsewhere: [...(before.shownElsewhere ?? []), output] } : { output };
       blocks[blocks.length - 1] = { ...before, ...added };
-      at = output.lastLine - 1;
+      endOfOutput = output.lastLine;
     } else {
-      const { content, end } = readEnclosed(lines, at, 'fence');
-      blocks.push({ line: at + 1, language, text: content, ...marksOf(comments), section: titles.at(-1) ?? '' });
-      at = end;
+      blocks.push({ line, language, text, ...marksOf(comments), section: titles.at(-1) ?? '' });
     }
-    last = 'block';
+    followsBlock = true;
     comments = [];
   }
-  return { titles, blocks, prose };
+  const rows = prose.map(({ cells }) => cells).filter((cells) => cells !== undefined);
+  return { titles, blocks, prose, rows };
 }
 
-function readOutput(lines: readonly string[], start: number): Output {
-  const shown = readEnclosed(lines, start, 'fence');
-  const comment = patternStart.exec(lines[shown.end + 1]?.trim() ?? '');
-  const pattern = comment === null ? shown : readEnclosed(lines, shown.end + 1, 'comment');
-  const maxLines = comment?.[1] === undefined ? undefined : Number(comment[1]);
-  return { shown: shown.content, pattern: pattern.content, maxLines, line: start + 1, lastLine: pattern.end + 1 };
-}
-
-/** Returns the content of the fence or comment that opens at an index, and the index at which it closes. */
-function readEnclosed(
-  lines: readonly string[],
-  start: number,
-  kind: 'fence' | 'comment',
-): { content: string; end: number } {
-  const closing = kind === 'fence' ? '```' : '-->';
-  const end = lines.findIndex((line, index) => index > start && line.trim() === closing);
-  if (end < 0) throw new Error(`line ${start + 1}: the ${kind} is never closed`);
-  const indent = indentOf(lines[start] ?? '');
-  const inside = lines
-    .slice(start + 1, end)
-    .map((line) => (line.startsWith(indent) ? line.slice(indent.length) : line));
-  return { content: inside.join('\n'), end };
-}
-
-export function indentOf(line: string): string {
-  return line.slice(0, line.length - line.trimStart().length);
+function readOutput({ text: shown, line, lastLine }: Fence, next: Element | undefined): Output {
+  const [, length, pattern] = patternComment.exec(next?.text ?? '') ?? [];
+  const maxLines = length === undefined ? undefined : Number(length);
+  if (next?.kind !== 'comment' || pattern === undefined) return { shown, pattern: shown, maxLines, line, lastLine };
+  return { shown, pattern, maxLines, line, lastLine: next.lastLine };
 }
 
 function marksOf(comments: readonly string[]): Pick<Block, 'mark' | 'repeats' | 'delayMs'> {
@@ -147,17 +143,4 @@ function markOf(comment: string): Mark | undefined {
   const code = exits.exec(comment)?.[1];
   if (code !== undefined) return { kind: 'exits', code: Number(code) };
   return comment === otherTerminal ? { kind: 'other-terminal' } : undefined;
-}
-
-/** Returns the anchors that GitHub creates for headings. */
-export function anchorsOf(titles: readonly string[]): Set<string> {
-  const anchors = new Set<string>();
-  for (const title of titles) {
-    const words = title.replaceAll(/[`*]|\[|\]\([^)]*\)/g, '').toLowerCase();
-    const anchor = words.replaceAll(/[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-');
-    let unique = anchor;
-    for (let count = 1; anchors.has(unique); count++) unique = `${anchor}-${count}`;
-    anchors.add(unique);
-  }
-  return anchors;
 }

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { indentOf, type Output } from './markdown.ts';
+import type { Output } from './markdown.ts';
 import { asOnOrdinaryHost } from './ordinary-host.ts';
 import { matchOutput, missingLine } from './shown-output.ts';
 
@@ -29,6 +29,10 @@ export function withRecordings(source: string, recordings: readonly Recording[])
     lines.splice(start, output.lastLine - start, ...block.split('\n').map((line) => (indent + line).trimEnd()));
   }
   return lines.join('\n');
+}
+
+function indentOf(line: string): string {
+  return line.slice(0, line.length - line.trimStart().length);
 }
 
 function formatBlock({ pattern, maxLines }: Output, shown: string): string {

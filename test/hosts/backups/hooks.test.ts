@@ -1,16 +1,16 @@
 // These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
-import { readFileSync } from 'node:fs';
 import { lastBackupOf } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { blockWith, readPage } from '../../harness/pages/markdown.ts';
 import { loadPeerImage } from '../../harness/hosts/cluster.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { peerImage } from '../../harness/hosts/peers.ts';
-import { checkoutRoot, kubectl, wherry } from '../../harness/programs.ts';
+import { kubectl, wherry } from '../../harness/programs.ts';
 import { eventually } from '../../harness/wait.ts';
 import { loadPostgresImage, postgresManifest } from '../../harness/hosts/postgres.ts';
 
-const manual = readFileSync(`${checkoutRoot}docs/backup-and-restore.md`, 'utf8');
+const manual = readPage('docs/backup-and-restore.md');
 /** This pre hook goes on when the test creates the file `go`. */
 const waiting = 'until test -e go; do sleep 0.1; done; echo ready >> log';
 let hosts: Hosts;
@@ -138,7 +138,7 @@ test('the post hook runs after kill -9 of the kubelet', async () => {
 test('the example of the manual saves PostgreSQL under writes, with all rows that were acknowledged before', async () => {
   for (const name of ['db', 'new-db']) await on(plane, 'kubectl create -f -', postgresManifest(name, worker.name));
   for (const name of ['db', 'new-db']) await eventually(() => sql(name, 'create role postgres superuser login;'));
-  const patch = /```yaml\n(spec:[^`]*)/.exec(manual)![1];
+  const patch = blockWith(manual, 'pg_dump');
   await on(plane, 'cat > $F/hooks.yaml; kubectl patch statefulset db --patch-file=$F/hooks.yaml', patch);
   await on(plane, 'kubectl rollout status statefulset db');
   await eventually(() => sql('db', 'create table rows as select generate_series(1, 50000) id; create table stop ();'));
@@ -155,7 +155,7 @@ test('the example of the manual saves PostgreSQL under writes, with all rows tha
   await sql('db', 'insert into stop default values;');
   await writer;
   expect(await on(worker, 'find /var/lib/wherry/local-path -name dump.sql')).toBe('');
-  await on(plane, /^tar .*psql.*/m.exec(manual)![0].replace('~', '$F'));
+  await on(plane, /^tar .*psql.*/m.exec(blockWith(manual, 'psql'))![0].replace('~', '$F'));
   expect(await count('new-db')).toBeGreaterThanOrEqual(acknowledged);
 });
 

@@ -1,10 +1,11 @@
 // These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { blockWith, readPage } from '../../harness/pages/markdown.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { expectQuietJournals } from '../../harness/hosts/journals.ts';
-import { checkoutRoot, kubectl, wherry } from '../../harness/programs.ts';
+import { kubectl, wherry } from '../../harness/programs.ts';
 import { eventually } from '../../harness/wait.ts';
 import { loadPostgresImage, postgresManifest } from '../../harness/hosts/postgres.ts';
 
@@ -55,7 +56,7 @@ beforeAll(async () => {
 afterAll(() => hosts?.[Symbol.asyncDispose]());
 
 test('the command must be a program that only root can change', async () => {
-  const script = /#!\/bin\/sh\n[^`]*/.exec(readFileSync(`${checkoutRoot}docs/backup-and-restore.md`, 'utf8'))![0];
+  const script = blockWith(readPage('docs/backup-and-restore.md'), '#!/bin/sh');
   writeFileSync(
     plane.virtual.pathOf('/etc/wherry/copy-backup'),
     script.replace(/sftp:\S+/, `${hosts.folder}/elsewhere`),

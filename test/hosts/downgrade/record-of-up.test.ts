@@ -2,8 +2,9 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { blockWith, readPage } from '../../harness/pages/markdown.ts';
 import { down } from '../../harness/hosts/one-host.ts';
-import { checkoutRoot, wherry } from '../../harness/programs.ts';
+import { wherry } from '../../harness/programs.ts';
 import { releasedVersion, startWithRetries } from '../../harness/released.ts';
 import { ok } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
@@ -50,10 +51,7 @@ test('after the upgrade, the maintenance writes the snapshots to the same direct
 });
 
 test("the manual's commands let the older version take over", async () => {
-  const [, commands] = /### Downgrade[^]*?```sh\n([^`]*)/.exec(
-    readFileSync(`${checkoutRoot}docs/versions.md`, 'utf8'),
-  )!;
-  await ok('sh', ['-ec', commands!]);
+  await ok('sh', ['-ec', blockWith(readPage('docs/versions.md'), 'mv /etc/wherry/host.json')]);
   await older('upgrade');
   expect(await balancerReplicas()).toBe('1');
   expect(flagsOf('apiserver')).toContain(`--backup-dir=${directory}`);

@@ -9,7 +9,8 @@ import {
   parseConfiguration,
   parseHostsConfiguration,
 } from '../../../apps/wherry/src/config/configuration-file.ts';
-import { parsePage } from '../../harness/pages/markdown.ts';
+import { blockWith, parsePage } from '../../harness/pages/markdown.ts';
+import { firstHereDocument } from '../shell-syntax.ts';
 import { daemons } from './daemons.ts';
 import { describeReleased, isFirstVersion, ReleasedFiles } from './released-files.ts';
 
@@ -22,12 +23,8 @@ describeReleased('configuration files written for a released version', (commit) 
   });
   afterAll(() => [documents, sources].forEach((files) => files[Symbol.dispose]()));
 
-  /** Returns the first block of a page that contains the text. */
-  const shown = (page: string, text: string): string => {
-    const block = parsePage(readFileSync(documents.path(page), 'utf8')).blocks.find((one) => one.text.includes(text));
-    if (block === undefined) throw new Error(`${page} has no code block with ${text}`);
-    return block.text;
-  };
+  const shown = (page: string, text: string): string =>
+    blockWith(parsePage(readFileSync(documents.path(page), 'utf8')), text);
 
   test.each(['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'] as const)(
     '%s reads the file that docker-compose.yml gives it',
@@ -79,5 +76,5 @@ describeReleased('configuration files written for a released version', (commit) 
 
 /** Returns the file that a block writes with a here document, or the block itself if it shows a file. */
 function fileIn(block: string): string {
-  return /<<'?(\w+)'?\n(.*?)^\1$/ms.exec(block)?.[2] ?? block;
+  return firstHereDocument(block) ?? block;
 }

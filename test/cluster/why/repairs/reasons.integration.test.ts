@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Reason } from '@wherry/diagnosis';
 import { expect, test } from 'vitest';
+import { readPage } from '../../../harness/pages/markdown.ts';
 import { podFaults } from './pod-faults.ts';
 import { faults } from './tables.ts';
 
@@ -31,8 +30,8 @@ const repairTests: Record<Reason, string> = {
 };
 
 test('the manual explains each reason once, and no others', () => {
-  const page = readFileSync(join(import.meta.dirname, '../../../../docs/why-reasons.md'), 'utf8');
-  const explained = [...page.matchAll(/^\| `(\w+)` \| \w/gm)].map(([, reason = '']) => reason);
+  const { rows } = readPage('docs/why-reasons.md');
+  const explained = rows.flatMap(([reason = '']) => /^`(\w+)`$/.exec(reason)?.[1] ?? []);
   expect(explained.toSorted()).toEqual(Object.keys(repairTests).toSorted());
 });
 

@@ -2,10 +2,12 @@ import { apiVersionOf, resources, type Resource } from '@wherry/api';
 import { unsupportedFields, unsupportedVolumeTypes } from '@wherry/api/validation';
 import { clone, mergePatch } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { codeSpansOf } from '@wherry/harness/pages/elements';
+import { readPage } from '@wherry/harness/pages/markdown';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { refusal } from '../objects.ts';
 import { certificateTables } from './certificates.ts';
-import { examplesOf, problemsOf, repositoryFile, warningsOf } from './check-table.ts';
+import { examplesOf, problemsOf, warningsOf } from './check-table.ts';
 import { csiTables } from './csi.ts';
 import { networkingTables } from './networking.ts';
 import { moreExamples, onlyStoredObjects, plainObjects } from './objects.ts';
@@ -146,10 +148,11 @@ test('each unsupported field has an example above', () => {
 });
 
 test('the manual lists exactly the unsupported fields', () => {
-  const names = (cell = ''): string[] => [...cell.matchAll(/`(.+?)`/g)].map(([, name = '']) => name);
-  const rows = repositoryFile('docs/unsupported.md').matchAll(/^\| (`.+?) \| (.+?) \|/gm);
-  const listed = [...rows].flatMap(([, kinds, fields]) =>
-    names(kinds).flatMap((kind) => (fields === 'all' ? ['kind'] : names(fields)).map((field) => `${kind} ${field}`)),
+  const rows = readPage('docs/unsupported.md').rows.filter(([kinds]) => kinds?.startsWith('`'));
+  const listed = rows.flatMap(([kinds = '', fields = '']) =>
+    codeSpansOf(kinds).flatMap((kind) =>
+      (fields === 'all' ? ['kind'] : codeSpansOf(fields)).map((field) => `${kind} ${field}`),
+    ),
   );
   const volumeType = new RegExp(`\\.(${unsupportedVolumeTypes.join('|')})$`);
   expect(new Set(listed)).toEqual(new Set(unsupported.map((field) => field.replace(volumeType, '.TYPE'))));

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { ClusterRole, ClusterRoleBinding, Pod, PodSpec, PolicyRule } from '@wherry/api';
 import { deployFilePath } from '@wherry/bundle/program-path';
 import { describe, expect, test } from 'vitest';
+import { readPage } from '@wherry/harness/pages/markdown';
 import { parse, parseAllDocuments } from 'yaml';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import type { DaemonName } from '../../config/extra-args.ts';
@@ -106,12 +107,12 @@ describe('the CIS benchmark', () => {
     expect(new Set(cisControls.map(({ id }) => id)).size).toBe(cisControls.length);
   });
 
-  test('passes on clusters of up, init and join, except for the controls that docs/cis.md explains', () => {
+  test('passes on clusters of up, init and except for the controls that docs/cis.md explains', () => {
     expect(failures(facts)).toEqual(byDefault);
     expect(failures(factsOf(ofInit))).toEqual(byDefault);
     expect(failures(factsOf(ofJoin))).toEqual(['4.2.14']);
-    const page = readFileSync(new URL('../../../../../docs/cis.md', import.meta.url), 'utf8');
-    for (const id of byDefault) expect(page).toMatch(new RegExp(`^\\| [\\d., ]*\\b${id}\\b`, 'm'));
+    const explained = readPage('docs/cis.md').rows.flatMap(([ids = '']) => ids.split(/[, ]+/));
+    expect(explained).toEqual(expect.arrayContaining(byDefault));
   });
 
   test('accepts a unit that all users can read, but not one that they can write', () => {

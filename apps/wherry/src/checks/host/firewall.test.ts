@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { readPage } from '@wherry/harness/pages/markdown';
 import { describeUfw, evaluateFirewall, parseFirewalldZone, parseUfwStatus } from './firewall.ts';
 
 const ranges = { podRange: '10.244.0.0/16', hostRange: '192.0.2.0/24' };
@@ -127,11 +127,8 @@ function portsFor(backend: string, exportsNfs = false): string[] {
 }
 
 test('the check knows the same ports as the manual', () => {
-  const page = readFileSync(new URL('../../../../../docs/several-hosts.md', import.meta.url), 'utf8');
-  const documented = page
-    .match(/^\| \d[^|]*\/(tcp|udp) /gm)
-    ?.join()
-    .match(/\d+/g);
+  const cells = readPage('docs/several-hosts.md').rows.map(([first = '']) => first);
+  const documented = cells.filter((cell) => /^\d.*\/(tcp|udp)/.test(cell)).flatMap((cell) => cell.match(/\d+/g));
   const checked = [...portsFor('vxlan'), ...portsFor('wireguard', true)].map((port) => port.split('/')[0]);
   expect(new Set(checked)).toEqual(new Set(documented));
 });

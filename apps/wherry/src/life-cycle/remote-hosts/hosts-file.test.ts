@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { blockWith, readPage } from '@wherry/harness/pages/markdown';
 import { parseHostsFile } from './hosts-file.ts';
 
 const parse = (...hosts: unknown[]) =>
@@ -8,8 +8,7 @@ const parse = (...hosts: unknown[]) =>
 const role = 'control-plane';
 
 test('the example of the manual is valid, and its paths are relative to the file', () => {
-  const page = readFileSync(new URL('../../../../../docs/hosts-file.md', import.meta.url), 'utf8');
-  const file = parseHostsFile(/```yaml\n([^`]*)/.exec(page)![1]!, '/home/me/hosts.yaml');
+  const file = parseHostsFile(blockWith(readPage('docs/hosts-file.md'), 'kind: HostList'), '/home/me/hosts.yaml');
   expect(file).toMatchObject({ kubeconfig: '/home/me/admin.kubeconfig', cluster: { backup: { interval: '12h' } } });
   expect(file.hosts[3]?.nodeRegistration?.kubeletExtraArgs).toEqual([{ name: 'node-labels', value: 'disk=ssd' }]);
 });

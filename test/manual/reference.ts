@@ -68,7 +68,8 @@ function describeCommand(spec: CommandSpec, parent: string, shared: SharedFlags)
   const path = `${parent} ${spec.name}`;
   const aliases = spec.aliases?.length ? ` Aliases: ${spec.aliases.join(', ')}.` : '';
   // Without arguments, the usage would repeat the heading.
-  const usage = spec.run === undefined || spec.usage === '' ? '' : ` Usage: \`${path} ${spec.usage}\``;
+  const usage =
+    spec.run === undefined || ['', '[flags]'].includes(spec.usage) ? '' : ` Usage: \`${path} ${spec.usage}\``;
   return [
     `### ${path}`,
     `${escapeMarkdown(spec.summary).replace(/\.?$/, '.')}${aliases}${usage}`,

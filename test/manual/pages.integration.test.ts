@@ -5,12 +5,15 @@ import { expect, test } from 'vitest';
 import { flagsOf } from './command-flags.ts';
 import { lintBlock } from './lint.ts';
 import { anchorsOf } from '../harness/pages/elements.ts';
-import { isMark, readPage } from '../harness/pages/markdown.ts';
+import { isMark, type Page, readPage } from '../harness/pages/markdown.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const pages = globSync('**/*.md', { cwd: root, exclude: (name) => /(^|\/)(node_modules|\.\w+)$/.test(name) });
 const manual = pages.filter((path) => /^docs\/[^/]+$|^README\.md$/.test(path));
+const parsed = new Map(pages.map((path) => [path, readPage(path)]));
+const pageAt = (path: string): Page => parsed.get(path)!;
+const anchors = new Map(pages.map((path) => [path, anchorsOf(pageAt(path).titles)]));
 
 test('documents are found', () => {
   expect(pages.length).toBeGreaterThan(25);
@@ -19,13 +22,13 @@ test('documents are found', () => {
 
 test.each(pages)('%s: all links have a target', (path) => {
   const broken: string[] = [];
-  for (const { line, links } of readPage(path).prose) {
+  for (const { line, links } of pageAt(path).prose) {
     for (const target of links) {
       if (/^[a-z]+:/.test(target)) continue;
       const [file = '', anchor] = target.split('#');
       const found = file === '' ? path : normalize(join(dirname(path), file));
       if (!existsSync(join(root, found))) broken.push(`${line}: ${target}`);
-      else if (anchor !== undefined && !anchorsOf(readPage(found).titles).has(anchor))
+      else if (anchor !== undefined && !anchors.get(found)?.has(anchor))
         broken.push(`${line}: ${target} has no such title`);
     }
   }
@@ -34,7 +37,7 @@ test.each(pages)('%s: all links have a target', (path) => {
 
 test.each(pages)('%s: all files and folders of the repository that it names exist', (path) => {
   const absent: string[] = [];
-  for (const { line, text } of readPage(path).prose) {
+  for (const { line, text } of pageAt(path).prose) {
     for (const [, named = ''] of text.matchAll(/(?<![\w./-])((?:apps|docs|deploy|packages|scripts|test)\/[\w./-]*\w)/g))
       if (![named, join(dirname(path), named)].some(isThere)) absent.push(`${line}: ${named}`);
   }
@@ -48,7 +51,7 @@ function isThere(path: string): boolean {
 
 test.each(manual)('%s: a function that it names together with a file is in that file', (path) => {
   const absent: string[] = [];
-  for (const { line, text, links } of readPage(path).prose) {
+  for (const { line, text, links } of pageAt(path).prose) {
     const files = links.filter((link) => link.endsWith('.ts')).map((file) => join(dirname(path), file));
     if (files.length === 0) continue;
     const sources = files.map((file) => (statSync(join(root, file), { throwIfNoEntry: false }) ? read(file) : ''));
@@ -71,7 +74,7 @@ function declares(source: string, name: string): boolean {
 
 test.each(manual)('%s: its commands have no errors that can be found without running them', async (path) => {
   const problems: string[] = [];
-  for (const block of readPage(path).blocks) {
+  for (const block of pageAt(path).blocks) {
     if (block.language !== 'sh') continue;
     for (const problem of await lintBlock(block, root, flagsOf)) problems.push(`${block.line}: ${problem}`);
   }
@@ -80,12 +83,12 @@ test.each(manual)('%s: its commands have no errors that can be found without run
 
 test.each(manual)('%s: its commands do not poll, sleep or discard their results', (path) => {
   const scaffolding = /\/dev\/null|\b(until|while) .*; do|^sleep |[;&] sleep |--retry|\|\| true/m;
-  const blocks = readPage(path).blocks.filter(({ language, text }) => language === 'sh' && scaffolding.test(text));
+  const blocks = pageAt(path).blocks.filter(({ language, text }) => language === 'sh' && scaffolding.test(text));
   expect(blocks.map(({ text }) => text)).toEqual([]);
 });
 
 const shownSources = manual.flatMap((path) =>
-  readPage(path).blocks.flatMap((block) => {
+  pageAt(path).blocks.flatMap((block) => {
     const [, file, text = ''] = /^\/\/ (docs\/\S+)\n(.*)/s.exec(`${block.text}\n`) ?? [];
     return file === undefined ? [] : { path, file, text };
   }),
@@ -103,7 +106,7 @@ test.each(shownSources)('$path shows the current content of $file', ({ file, tex
 
 test('all comments about running blocks are valid', () => {
   const unknown = manual.flatMap((path) =>
-    readPage(path).prose.flatMap(({ kind, line, text }) =>
+    pageAt(path).prose.flatMap(({ kind, line, text }) =>
       kind === 'comment' && !isMark(text) ? [`${path}:${line}: ${text}`] : [],
     ),
   );
@@ -118,7 +121,7 @@ test('a test runs every page with commands', () => {
     .map(read)
     .join('');
   const forgotten = manual.filter((path) => {
-    const commands = readPage(path).blocks.filter(({ language, mark }) => language === 'sh' && mark.kind !== 'not-run');
+    const commands = pageAt(path).blocks.filter(({ language, mark }) => language === 'sh' && mark.kind !== 'not-run');
     return commands.length > 0 && !tests.includes(`'${path}'`);
   });
   expect(forgotten).toEqual([]);

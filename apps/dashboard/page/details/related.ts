@@ -1,3 +1,4 @@
+import type { PodSpec } from '@wherry/api';
 import { podSpecOf } from '@wherry/api/pod-logic';
 import { formatLabels, formatLabelSelector, type LabelSelector, type Labels } from '@wherry/apimachinery';
 import { gatewayGroup, gatewaysOf, servicesOf, type Route } from '@wherry/diagnosis';
@@ -46,25 +47,6 @@ const commonKinds = [
 /** Well-known kinds that own nothing. */
 const ownsNothing =
   /^(Pod|ConfigMap|Secret|Node|Namespace|Event|ServiceAccount|Role|ClusterRole|RoleBinding|ClusterRoleBinding|PersistentVolume|PersistentVolumeClaim|StorageClass|Ingress|HTTPRoute|GRPCRoute|Lease|EndpointSlice|Endpoints|NetworkPolicy|ClusterTrustBundle|PodCertificateRequest|StorageVersionMigration|DeviceTaintRule)$/;
-
-interface PodSpec {
-  nodeName?: string;
-  serviceAccountName?: string;
-  volumes?: {
-    configMap?: { name?: string };
-    secret?: { secretName?: string };
-    persistentVolumeClaim?: { claimName?: string };
-    projected?: {
-      sources?: { configMap?: { name?: string }; secret?: { name?: string }; clusterTrustBundle?: { name?: string } }[];
-    };
-  }[];
-  containers?: Container[];
-  initContainers?: Container[];
-}
-interface Container {
-  envFrom?: { configMapRef?: { name?: string }; secretRef?: { name?: string } }[];
-  env?: { valueFrom?: { configMapKeyRef?: { name?: string }; secretKeyRef?: { name?: string } } }[];
-}
 
 /** Returns the links from an object to related objects, except to its owners. */
 export function relationsOf(object: KubeObject): readonly Relation[] {

@@ -1,4 +1,4 @@
-import type { Container, CronJob, Pod, PodSpec } from '@wherry/api';
+import type { Container, PodSpec } from '@wherry/api';
 import { podSpecOf } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';

@@ -1,7 +1,67 @@
+const { globSync } = require('node:fs');
+const { dirname, sep } = require('node:path');
+
+/** The four groups of ARCHITECTURE.md. */
+const groups = {
+  core: [
+    'apps/apiserver',
+    'apps/scheduler',
+    'apps/controller-manager',
+    'apps/kubelet',
+    'apps/kube-proxy',
+    'packages/apimachinery',
+    'packages/api',
+    'packages/cel',
+    'packages/client',
+    'packages/raft',
+    'packages/store',
+    'packages/scheduling',
+    'packages/network-policy',
+    'packages/grpc',
+    'packages/cni',
+    'packages/node-iptables',
+    'packages/nftables',
+    'packages/pki',
+    'packages/streaming',
+    'packages/daemon',
+    'packages/tracing',
+    'packages/host',
+    'packages/basics',
+  ],
+  addOns: [
+    'apps/cluster-dns',
+    'apps/metrics-server',
+    'apps/cloud-controller-manager',
+    'apps/ingress-certificates',
+    'apps/vertical-pod-autoscaler',
+  ],
+  commandLine: [
+    'apps/wherry',
+    'apps/compose',
+    'packages/kubectl',
+    'packages/api-commands',
+    'packages/command-line',
+    'packages/bundle',
+  ],
+  tools: [
+    'apps/standalone',
+    'apps/playground',
+    'apps/dashboard',
+    'apps/rehearse',
+    'apps/check-operator',
+    'apps/npm-package',
+    'apps/site',
+    'packages/diagnosis',
+    'packages/rehearsal',
+    'packages/shell',
+  ],
+};
+const inside = (folders) => `^(${folders.join('|')})/`;
+
 /** The allowed imports between packages (ARCHITECTURE.md). `from` may import the packages listed here and no others. */
 const ladder = {
   basics: [],
-  'build-info': [],
+  host: [],
   apimachinery: [],
   api: ['apimachinery'],
   cel: ['apimachinery'],
@@ -14,21 +74,19 @@ const ladder = {
   'api-commands': ['kubectl', 'diagnosis', 'command-line', 'client', 'api', 'apimachinery'],
   rehearsal: ['diagnosis', 'bundle', 'client', 'api', 'apimachinery'],
   raft: [],
-  store: ['raft'],
+  store: ['raft', 'host'],
   pki: [],
-  daemon: ['tracing'],
+  daemon: ['tracing', 'host'],
   tracing: ['grpc'],
-  'node-iptables': [],
-  nftables: [],
+  'node-iptables': ['host'],
+  nftables: ['host'],
   streaming: [],
-  grpc: [],
-  cri: ['grpc'],
-  'kubelet-plugins': ['grpc'],
+  grpc: ['host'],
   cni: [],
   shell: [],
   bundle: ['pki'],
 };
-const others = (allowed) => `^packages/(?!(basics|build-info|${allowed.join('|')})/)`;
+const others = (allowed) => `^packages/(?!(basics|${allowed.join('|')})/)`;
 
 /**
  * The layers of the apiserver (apps/apiserver/README.md). A layer may import those below it in this list. The files in
@@ -136,13 +194,47 @@ const wherryRules = [
   },
 ].map((rule) => ({ ...rule, severity: 'error' }));
 
+const testCode = ['\\.(test|test-support)\\.ts$', '/testing/'];
+
+/** The core imports only itself, so no chain of imports leads from it to a tool. */
+const groupRules = [
+  {
+    name: 'the-core-and-add-ons-import-only-the-core',
+    from: { path: inside([...groups.core, ...groups.addOns]) },
+    to: {
+      pathNot: ['^$1/', inside(groups.core), '^test/harness/', '(^|/)node_modules/'],
+      dependencyTypesNot: ['core'], // Node's own modules.
+    },
+  },
+  {
+    name: 'the-core-and-add-ons-import-no-test-code',
+    comment: 'Test code may import the harness, which imports tools.',
+    from: { path: inside([...groups.core, ...groups.addOns]), pathNot: testCode },
+    to: { path: testCode },
+  },
+].map((rule) => ({ ...rule, severity: 'error' }));
+
+// No rule would apply to a workspace that the lists lack.
+for (const manifest of globSync('{apps,packages}/*/package.json', { cwd: __dirname })) {
+  const [parent, name] = dirname(manifest).split(sep);
+  const folder = `${parent}/${name}`;
+  const ownGroups = Object.values(groups).filter((folders) => folders.includes(folder));
+  if (ownGroups.length !== 1) throw new Error(`list ${folder} in exactly one of the groups in ${__filename}`);
+  if (parent === 'packages' && !Object.hasOwn(ladder, name))
+    throw new Error(`add ${name} to the ladder in ${__filename}`);
+}
+
 module.exports = {
   forbidden: [
     { name: 'no-circular', comment: 'Type imports included.', severity: 'error', from: {}, to: { circular: true } },
+    ...groupRules,
     {
       name: 'apps-do-not-import-apps',
       severity: 'error',
-      from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|playground|site|npm-package|compose)/' },
+      from: {
+        path: '^apps/([^/]+)/',
+        pathNot: '^apps/(standalone|rehearse|check-operator|playground|site|npm-package|compose)/',
+      },
       to: { path: '^apps/', pathNot: '^apps/$1/' },
     },
     {
@@ -161,7 +253,7 @@ module.exports = {
     {
       name: 'only-tests-import-the-harness',
       severity: 'error',
-      from: { path: '^(apps|packages)/', pathNot: ['\\.(test|test-support)\\.ts$', '/testing/'] },
+      from: { path: '^(apps|packages)/', pathNot: testCode },
       to: { path: '^test/harness/' },
     },
     {
@@ -205,7 +297,7 @@ module.exports = {
       name: 'only-the-cri-runtime-and-plugins-import-grpc',
       severity: 'error',
       from: { path: kubelet, pathNot: `${kubelet}(runtime/cri|plugins|volumes/csi|testing)/` },
-      to: { path: '^packages/(cri|grpc|kubelet-plugins)/' },
+      to: { path: '^packages/grpc/' },
     },
     {
       name: 'only-the-composition-root-chooses-the-runtime',
@@ -240,7 +332,7 @@ module.exports = {
       from: {
         path: '^(apps|packages|test)/',
         pathNot: [
-          '^(apps/apiserver|apps/kubelet/src/static-pods|apps/standalone/src/rehearse/copy|packages/api)/',
+          '^(apps/apiserver|apps/kubelet/src/static-pods|apps/rehearse/src/copy|packages/api)/',
           'fields/pod-fields\\.test\\.ts$',
         ],
       },
@@ -249,8 +341,8 @@ module.exports = {
     {
       name: 'only-the-apiserver-touches-the-store',
       severity: 'error',
-      comment: 'standalone, the composition root, opens one and hands it to the apiserver.',
-      from: { path: '^apps/', pathNot: '^apps/(apiserver|wherry|compose|standalone)/' },
+      comment: 'The apps that run a cluster in their own process open one, and hand it to the apiserver.',
+      from: { path: '^apps/', pathNot: '^apps/(apiserver|wherry|compose|standalone|rehearse|check-operator)/' },
       to: { path: '^packages/store/' },
     },
     {
@@ -267,7 +359,7 @@ module.exports = {
       name: 'no-io-in-api-and-apimachinery',
       severity: 'error',
       from: {
-        path: '^packages/((api|apimachinery|network-policy|scheduling)/src/|basics/src/(ip|duration|pem|varint)\\.ts)',
+        path: '^packages/((api|apimachinery|network-policy|scheduling)/src/|basics/src/(ip|duration|kubernetes-version|pem|varint)\\.ts)',
         pathNot: '\\.test\\.ts$',
       },
       to: { dependencyTypes: ['core'] },
@@ -276,7 +368,7 @@ module.exports = {
       name: 'no-io-through-basics',
       severity: 'error',
       from: { path: '^packages/(api|apimachinery|network-policy|scheduling)/src/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^packages/basics/', pathNot: '/(ip|duration|pem|varint)\\.ts$' },
+      to: { path: '^packages/basics/', pathNot: '/(ip|duration|kubernetes-version|pem|varint)\\.ts$' },
     },
     {
       name: 'tracing-is-loaded-only-if-it-is-on',

@@ -107,7 +107,7 @@ export const clusterSuites: readonly Suite[] = [
     level: 'all',
     minutes: 11,
     files: 'test/cluster/dashboard/!(objects|real-cluster).test.ts',
-    covers: ['apps/{dashboard,standalone}'],
+    covers: ['apps/{dashboard,rehearse,standalone}'],
     ...inBrowser,
     withoutRoot: true,
   },
@@ -124,7 +124,7 @@ export const clusterSuites: readonly Suite[] = [
     level: 'ci',
     minutes: 1,
     files: 'test/cluster/dashboard/playground/basics.test.ts',
-    covers: ['apps/{playground,dashboard,standalone}'],
+    covers: ['apps/{playground,dashboard,rehearse,standalone}'],
     ...inTab,
   },
   {
@@ -132,7 +132,7 @@ export const clusterSuites: readonly Suite[] = [
     level: 'all',
     minutes: 4,
     files: 'test/cluster/dashboard/playground/!(basics).test.ts',
-    covers: ['apps/{playground,dashboard,standalone}'],
+    covers: ['apps/{playground,dashboard,rehearse,standalone}'],
     ...inTab,
   },
   {
@@ -210,7 +210,8 @@ export const clusterSuites: readonly Suite[] = [
     minutes: 7,
     files: 'test/cluster/rehearse/!(*.integration).test.ts',
     covers: [
-      '{apps/standalone/src,apps/wherry/src/commands}/rehearse',
+      'apps/rehearse/src',
+      'apps/wherry/src/commands/rehearse',
       'packages/{rehearsal,diagnosis/src/outages}',
       'docs/rehearse{,.md}',
     ],
@@ -222,7 +223,7 @@ export const clusterSuites: readonly Suite[] = [
     level: 'all',
     minutes: 13,
     files: 'test/cluster/rehearse/real/*.test.ts',
-    covers: ['apps/standalone/src/rehearse', 'test/cluster/rehearse/truth'],
+    covers: ['apps/rehearse/src', 'test/cluster/rehearse/truth'],
     isBundled: true,
   },
   {
@@ -256,7 +257,7 @@ export const clusterSuites: readonly Suite[] = [
     minutes: 14,
     files: 'test/cluster/check-operator/!(*.integration).test.ts',
     covers: [
-      'apps/standalone',
+      'apps/{check-operator,standalone}',
       'apps/apiserver/src/pipeline',
       'apps/wherry/src/commands/launch',
       'docs/checking-operators{,.md}',

@@ -1,8 +1,9 @@
+import type { PodSpec } from '@wherry/api';
+import { podSpecOf } from '@wherry/api/pod-logic';
 import { formatLabels, formatLabelSelector, type LabelSelector, type Labels } from '@wherry/apimachinery';
 import { gatewayGroup, gatewaysOf, servicesOf, type Route } from '@wherry/diagnosis';
 import type { Selection } from '../state/live-list.ts';
 import type { KubeObject, ObjectRef, ResourceRef } from '../client/resource.ts';
-import { podSpecOf } from './describe.ts';
 
 /**
  * A link from an object to related objects: either to one object (`ref`), or to all objects of a kind that match a
@@ -47,25 +48,6 @@ const commonKinds = [
 const ownsNothing =
   /^(Pod|ConfigMap|Secret|Node|Namespace|Event|ServiceAccount|Role|ClusterRole|RoleBinding|ClusterRoleBinding|PersistentVolume|PersistentVolumeClaim|StorageClass|Ingress|HTTPRoute|GRPCRoute|Lease|EndpointSlice|Endpoints|NetworkPolicy|ClusterTrustBundle|PodCertificateRequest|StorageVersionMigration|DeviceTaintRule)$/;
 
-interface PodSpec {
-  nodeName?: string;
-  serviceAccountName?: string;
-  volumes?: {
-    configMap?: { name?: string };
-    secret?: { secretName?: string };
-    persistentVolumeClaim?: { claimName?: string };
-    projected?: {
-      sources?: { configMap?: { name?: string }; secret?: { name?: string }; clusterTrustBundle?: { name?: string } }[];
-    };
-  }[];
-  containers?: Container[];
-  initContainers?: Container[];
-}
-interface Container {
-  envFrom?: { configMapRef?: { name?: string }; secretRef?: { name?: string } }[];
-  env?: { valueFrom?: { configMapKeyRef?: { name?: string }; secretKeyRef?: { name?: string } } }[];
-}
-
 /** Returns the links from an object to related objects, except to its owners. */
 export function relationsOf(object: KubeObject): readonly Relation[] {
   const { kind = '', metadata } = object;
@@ -74,7 +56,7 @@ export function relationsOf(object: KubeObject): readonly Relation[] {
   return [
     ...selectedPods(object),
     ...owned.map((resource) => ({ title: 'Owns', resource, selection: { namespace }, ownerUid: uid })),
-    ...usedObjects(podSpecOf(object) as PodSpec | undefined, namespace),
+    ...usedObjects(podSpecOf(object), namespace),
     ...referencedObjects(object),
     ...grantedRole(object),
     ...gatewayRelations(object),

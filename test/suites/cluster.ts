@@ -181,7 +181,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'why-workloads',
     level: 'all',
-    minutes: 3,
+    minutes: 4,
     files: 'test/cluster/why/!(*.integration).test.ts',
     covers: ['packages/diagnosis'],
     withoutRoot: true,
@@ -207,7 +207,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'rehearse',
     level: 'all',
-    minutes: 7,
+    minutes: 8,
     files: 'test/cluster/rehearse/!(*.integration).test.ts',
     covers: [
       'apps/rehearse/src',
@@ -225,6 +225,7 @@ export const clusterSuites: readonly Suite[] = [
     files: 'test/cluster/rehearse/real/*.test.ts',
     covers: ['apps/rehearse/src', 'test/cluster/rehearse/truth'],
     isBundled: true,
+    mostlyWaits: true,
   },
   {
     name: 'rehearse-upstream',
@@ -250,6 +251,7 @@ export const clusterSuites: readonly Suite[] = [
     files: 'test/cluster/autoscaler/*.test.ts',
     covers: ['apps/vertical-pod-autoscaler'],
     isBundled: true,
+    mostlyWaits: true,
   },
   {
     name: 'check-operator',

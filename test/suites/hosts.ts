@@ -216,6 +216,7 @@ const stories: readonly Suite[] = [
     files: 'test/hosts/https/*.test.ts',
     covers: ['apps/ingress-certificates', 'apps/wherry/src/add-ons/https', 'deploy/addons/ingress*.yaml'],
     programs: ['traefik', 'pebble', 'bind'],
+    mostlyWaits: true,
   },
   {
     name: 'ipv6',
@@ -231,6 +232,7 @@ const stories: readonly Suite[] = [
     files: 'test/hosts/wireguard/*.test.ts',
     covers: ['apps/kubelet/src/network', '{apps,packages}/**/*wireguard*'],
     programs: [...wireguard, 'tcpdump'],
+    mostlyWaits: true,
   },
   {
     name: 'api-address',

@@ -55,6 +55,7 @@ export const nodeSuites: readonly Suite[] = [
     covers: ['apps/kubelet/src/{volumes,plugins}', 'examples/csi-loop'],
     isBundled: true,
     ...onRuntime('docker'),
+    mostlyWaits: true,
   },
   {
     name: 'csi-crashes',

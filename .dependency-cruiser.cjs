@@ -2,60 +2,7 @@ const { globSync } = require('node:fs');
 const { dirname, sep } = require('node:path');
 
 /** The four groups of ARCHITECTURE.md. */
-const groups = {
-  core: [
-    'apps/apiserver',
-    'apps/scheduler',
-    'apps/controller-manager',
-    'apps/kubelet',
-    'apps/kube-proxy',
-    'packages/apimachinery',
-    'packages/api',
-    'packages/cel',
-    'packages/client',
-    'packages/raft',
-    'packages/store',
-    'packages/scheduling',
-    'packages/network-policy',
-    'packages/grpc',
-    'packages/cni',
-    'packages/node-iptables',
-    'packages/nftables',
-    'packages/pki',
-    'packages/streaming',
-    'packages/daemon',
-    'packages/tracing',
-    'packages/host',
-    'packages/basics',
-  ],
-  addOns: [
-    'apps/cluster-dns',
-    'apps/metrics-server',
-    'apps/cloud-controller-manager',
-    'apps/ingress-certificates',
-    'apps/vertical-pod-autoscaler',
-  ],
-  commandLine: [
-    'apps/wherry',
-    'apps/compose',
-    'packages/kubectl',
-    'packages/api-commands',
-    'packages/command-line',
-    'packages/bundle',
-  ],
-  tools: [
-    'apps/standalone',
-    'apps/playground',
-    'apps/dashboard',
-    'apps/rehearse',
-    'apps/check-operator',
-    'apps/npm-package',
-    'apps/site',
-    'packages/diagnosis',
-    'packages/rehearsal',
-    'packages/shell',
-  ],
-};
+const groups = require('./scripts/groups.json');
 const inside = (folders) => `^(${folders.join('|')})/`;
 
 /** The allowed imports between packages (ARCHITECTURE.md). `from` may import the packages listed here and no others. */
@@ -219,7 +166,7 @@ for (const manifest of globSync('{apps,packages}/*/package.json', { cwd: __dirna
   const [parent, name] = dirname(manifest).split(sep);
   const folder = `${parent}/${name}`;
   const ownGroups = Object.values(groups).filter((folders) => folders.includes(folder));
-  if (ownGroups.length !== 1) throw new Error(`list ${folder} in exactly one of the groups in ${__filename}`);
+  if (ownGroups.length !== 1) throw new Error(`list ${folder} in exactly one of the groups in scripts/groups.json`);
   if (parent === 'packages' && !Object.hasOwn(ladder, name))
     throw new Error(`add ${name} to the ladder in ${__filename}`);
 }

@@ -1,12 +1,18 @@
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import groups from './scripts/groups.json' with { type: 'json' };
 import { filesOf } from './test/runner/select.ts';
 import { type Suite, suites } from './test/suites.ts';
 
-/** Files run in the same order each time. vitest would order them by the results of the last run. */
+/**
+ * Files run in the same order each time. vitest would order them by the results of the last run. The files of a project
+ * stay together, because each change of the project starts a new worker.
+ */
 class ByName extends BaseSequencer {
   override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return Promise.resolve(files.toSorted((a, b) => a.project.name.localeCompare(b.project.name) || a.moduleId.localeCompare(b.moduleId)));
+    return Promise.resolve(
+      files.toSorted((a, b) => a.project.name.localeCompare(b.project.name) || a.moduleId.localeCompare(b.moduleId)),
+    );
   }
 }
 
@@ -23,7 +29,7 @@ function project(suite: Suite): TestProjectInlineConfiguration {
     test: {
       name: suite.name,
       include: filesOf(suite),
-      setupFiles: ['test/harness/seed.ts', ...(isSmall ? [] : ['test/runner/last-log-lines.ts'])],
+      setupFiles: ['test/harness/seed.ts', isSmall ? 'test/runner/compile-cache.ts' : 'test/runner/last-log-lines.ts'],
       globalSetup: [suite.isBundled ? 'test/runner/bundle.ts' : [], suite.setup ?? []].flat(),
       isolate: !isSmall,
       testTimeout: timeoutMs,
@@ -38,6 +44,12 @@ export default defineConfig({
     // Node runs the sources itself, as it does in production. Files of one worker share the modules that they import.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     sequence: { sequencer: ByName },
+    coverage: {
+      include: groups.core.map((folder) => `${folder}/src/**/*.ts`),
+      exclude: ['**/testing/**', '**/*.test.ts'],
+      reporter: ['text-summary', 'json-summary', 'html'],
+      reportOnFailure: true,
+    },
     projects: chosen.map(project),
   },
 });

@@ -24,5 +24,5 @@ export const suites: readonly Suite[] = [
   ...installSuites,
 ];
 
-/** Tests of `integration` use these programs, and are skipped on a host that cannot get them. */
+/** Some integration tests use these programs, and are skipped on a host that cannot get them. */
 export const optionalPrograms: readonly string[] = ['kubectl-1.36', 'etcd-3.4', 'dash', 'zsh', 'openssl', 'docker'];

@@ -1,4 +1,4 @@
-# Tests the npm package, `play` and the commands of kubectl on macOS and Windows. The suite `package` does so on Linux.
+# Tests the npm package, `play` and the commands of kubectl on macOS and Windows. The suite `package-full` does so on Linux.
 name: package
 
 on:

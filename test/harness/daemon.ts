@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { daemonEnvironment } from '../../apps/wherry/src/host/processes/processes.ts';
-import { mainFileOf } from './programs.ts';
+import { checkoutRoot, mainFileOf } from './programs.ts';
 
 /** Returns one of Wherry's daemons, optionally of another `checkout`. It has the environment of this version's hosts. */
 export function wherryDaemon(
@@ -13,9 +13,9 @@ export function wherryDaemon(
   env: NodeJS.ProcessEnv = {},
 ): Daemon {
   const commandOf = (mainFile: string): string[] => [process.execPath, mainFile, ...flags];
-  const ours = commandOf(mainFileOf(app));
-  const command = checkout === undefined ? ours : commandOf(join(checkout, `apps/${app}/src/main.ts`));
-  return new Daemon(logFile, command, { ...daemonEnvironment(ours), ...env });
+  const sourceIn = (root: string): string => join(root, `apps/${app}/src/main.ts`);
+  const command = commandOf(checkout === undefined ? mainFileOf(app) : sourceIn(checkout));
+  return new Daemon(logFile, command, { ...daemonEnvironment(commandOf(sourceIn(checkoutRoot))), ...env });
 }
 
 /** A program that tests can kill and start again. It ends with the process of the tests. */

@@ -18,7 +18,8 @@ export function bundleOfThisRun(parent: string): string {
 /** vitest calls this in the sandbox of a suite with `isBundled`. As in the tarball, Node is beside the launcher. */
 export function setup(): void {
   const source = process.env['WHERRY_BUNDLE'];
-  if (!source || !installedBundle) throw new Error('this suite needs the bundle. Run it with scripts/test');
+  // Without scripts/test or without a sandbox, the tests start the sources.
+  if (!source || !installedBundle) return;
   mkdirSync(installedBundle, { recursive: true });
   cpSync(source, installedBundle, { recursive: true });
   const node = join(installedBundle, 'bin/node');

@@ -5,7 +5,7 @@ import { program } from 'commander';
 import { checkoutRoot, programPath } from '../harness/programs.ts';
 import { optionalPrograms } from '../suites.ts';
 import { progressOf } from './progress.ts';
-import { install, logOf, prepare, reportOf, reportsFolder, runSuite } from './run-suite.ts';
+import { bundleFor, install, logOf, prepare, reportOf, reportsFolder, runSuite } from './run-suite.ts';
 import { canStart, longestFirst } from './schedule.ts';
 import { covering, fitting, named, ofLevel, type Selection, upTo } from './select.ts';
 
@@ -122,14 +122,17 @@ function hasPassedInFull(suite: Selection): boolean {
 /** Installs the programs of the suites, and returns the suites that can run on this host. */
 function prepareAll(wanted: readonly Selection[]): Selection[] {
   const ready: Selection[] = [];
+  const hasIntegrationTests = wanted.some(({ name }) => /^(integration|slow-)/.test(name));
+  const lacking = hasIntegrationTests ? install(optionalPrograms) : undefined;
+  if (lacking !== undefined) notRun.push(`a small part of the integration tests ${lacking}`);
   for (const suite of wanted) {
-    const lacking = suite.name === 'integration' ? install(optionalPrograms) : undefined;
-    if (lacking !== undefined) notRun.push(`a small part of integration ${lacking}`);
     const reason = prepare(suite);
     if (reason === undefined) ready.push(suite);
     else if (hasNames) program.error(`error: the suite ${suite.name} ${reason}`);
     else notRun.push(`${suite.name} ${reason}`);
   }
+  // The build blocks this process, which must read the output of running suites.
+  for (const suite of ready) bundleFor(suite);
   return ready;
 }
 

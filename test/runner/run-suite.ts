@@ -52,6 +52,11 @@ export function install(programs: readonly string[]): string | undefined {
   return undefined;
 }
 
+/** Builds the bundle if the suite uses it. Only a sandbox has a place for it, and that needs root. */
+export function bundleFor({ isBundled }: Suite): string | undefined {
+  return isBundled && isRoot ? bundleOfThisRun(reportsFolder) : undefined;
+}
+
 /** Runs a suite, and writes its log and its report. @param isShown whether to print the log too */
 export async function runSuite(suite: Selection, vitestFlags: readonly string[], isShown: boolean): Promise<Report> {
   const details = `${reportsFolder}/${suite.name}.tests.json`;
@@ -59,7 +64,7 @@ export async function runSuite(suite: Selection, vitestFlags: readonly string[],
   for (const file of [details, cpuFile]) rmSync(file, { force: true });
   const [command, ...args] = commandOf(suite, [...vitestFlags, `--outputFile=${details}`]);
   const startedMs = performance.now();
-  const bundle = suite.isBundled ? bundleOfThisRun(reportsFolder) : undefined;
+  const bundle = bundleFor(suite);
   const env = { ...process.env, ...suite.env, WHERRY_BUNDLE: bundle, WHERRY_CPU_FILE: resolve(cpuFile) };
   // Installations and the bundle count for no suite.
   takeCpuSecondsOfChildren();

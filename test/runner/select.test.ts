@@ -39,7 +39,7 @@ test('a word selects a suite, the first suite with a file, or a file in a given 
   expect(names(named('kubelet'))).toEqual(['kubelet']);
   expect(named(`./${only}`)).toMatchObject([{ name: 'kubelet', only }]);
   expect(named(`kubelet-containerd:${only}`)).toMatchObject([{ name: 'kubelet-containerd', only }]);
-  expect(names(named('apps/scheduler'))).toEqual(['fast', 'integration']);
+  expect(names(named('apps/scheduler'))).toEqual(['fast', 'integration', 'slow-daemons']);
   expect(named('nothing')).toEqual([]);
 });
 

@@ -178,7 +178,7 @@ export const clusterSuites: readonly Suite[] = [
     name: 'why-workloads',
     level: 'all',
     minutes: 3,
-    files: 'test/cluster/why/!(*.integration).test.ts',
+    files: 'test/cluster/why/!(*.integration|*.slow).test.ts',
     covers: ['packages/diagnosis'],
     withoutRoot: true,
     programs: ['kubectl-1.36'],
@@ -204,7 +204,7 @@ export const clusterSuites: readonly Suite[] = [
     name: 'rehearse',
     level: 'all',
     minutes: 7,
-    files: 'test/cluster/rehearse/!(*.integration).test.ts',
+    files: 'test/cluster/rehearse/!(*.integration|*.slow).test.ts',
     covers: [
       'apps/rehearse/src',
       'apps/wherry/src/commands/rehearse',
@@ -249,7 +249,7 @@ export const clusterSuites: readonly Suite[] = [
     name: 'check-operator',
     level: 'all',
     minutes: 14,
-    files: 'test/cluster/check-operator/!(*.integration).test.ts',
+    files: 'test/cluster/check-operator/!(*.integration|*.slow).test.ts',
     covers: [
       'apps/{check-operator,standalone}',
       'apps/apiserver/src/pipeline',

@@ -1,4 +1,14 @@
+import { daemons } from './presets.ts';
 import type { Suite } from './suite.ts';
+
+const integration = {
+  // The tests that copy volumes run only as root.
+  programs: process.getuid?.() === 0 ? ['rsync', 'getfattr:attr', 'setfacl:acl', 'python3', 'ps:procps'] : [],
+  withoutRoot: true,
+  workers: 2,
+} as const;
+/** Files of integration tests that take more than about five seconds. Many wait for timeouts, hence the third worker. */
+const slow = { ...integration, level: 'ci', isBundled: true, workers: 3 } as const;
 
 /** The static checks, and the tests that stand beside the source. */
 export const sourceSuites: readonly Suite[] = [
@@ -25,7 +35,7 @@ export const sourceSuites: readonly Suite[] = [
     level: 'quick',
     minutes: 1,
     files:
-      '{apps/*/{src,page}/**,packages/*/src/**,test/{bench,harness,manual,repository,runner}}/!(*.integration|*.heap).test.ts',
+      '{apps/*/{src,page}/**,packages/*/src/**,test/{bench,harness,manual,repository,runner}}/!(*.integration|*.slow|*.heap).test.ts',
     covers: ['**'],
     withoutRoot: true,
     workers: '100%',
@@ -39,16 +49,40 @@ export const sourceSuites: readonly Suite[] = [
     covers: ['apps/apiserver', 'packages/store'],
     withoutRoot: true,
   },
-  // These tests mostly wait, so more of them run at once than there are cores.
   {
     name: 'integration',
     level: 'quick',
-    minutes: 9,
+    minutes: 3,
     files: '{{apps/*/src,packages/*/src,test}/**/*.integration,docs/**/*}.test.ts',
     covers: ['**'],
-    // The tests that copy volumes run only as root.
-    programs: process.getuid?.() === 0 ? ['rsync', 'getfattr:attr', 'setfacl:acl', 'python3', 'ps:procps'] : [],
-    withoutRoot: true,
-    workers: 3,
+    ...integration,
+  },
+  {
+    name: 'slow-daemons',
+    minutes: 2,
+    files: '{apps/!(wherry|compose|standalone|playground)/src,test/api}/**/*.slow.test.ts',
+    covers: [daemons, 'apps/{cloud-controller-manager,ingress-certificates}', 'packages/kubectl'],
+    ...slow,
+  },
+  {
+    name: 'slow-packages',
+    minutes: 2,
+    files: 'packages/*/src/**/*.slow.test.ts',
+    covers: ['packages/{api-commands,bundle,client,daemon,kubectl,raft,store}'],
+    ...slow,
+  },
+  {
+    name: 'slow-command-line',
+    minutes: 4,
+    files: 'apps/{wherry,compose}/src/**/*.slow.test.ts',
+    covers: ['apps/{wherry,compose}', 'deploy'],
+    ...slow,
+  },
+  {
+    name: 'slow-tools',
+    minutes: 3,
+    files: '{apps/{standalone,playground}/src,test/{cluster,manual,repository}}/**/*.slow.test.ts',
+    covers: ['apps/{standalone,playground,rehearse,check-operator}', 'packages/diagnosis', 'docs', '*.md'],
+    ...slow,
   },
 ];

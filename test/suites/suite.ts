@@ -13,7 +13,7 @@ export interface Suite {
   readonly programs?: readonly string[];
   /** By default, a suite needs root, and its files run one by one in scripts/sandbox, with Docker and kubectl. */
   readonly withoutRoot?: true;
-  /** Whether `wherry` and the daemons are the bundled programs of the packages. By default, the sources run. */
+  /** Whether `wherry` and the daemons are the bundled programs of the packages. By default and without root, the sources run. */
   readonly isBundled?: boolean;
   /** The number of files that run at once. */
   readonly workers?: number | '100%';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { programPath } from '@wherry/bundle/program-path';
+import { mainFileOf } from '../../harness/programs.ts';
 import { run, type Result } from '../../harness/run.ts';
 
 export const fixture = (name: string): string => join(import.meta.dirname, 'fixtures', name);
@@ -16,7 +16,7 @@ export const quick = { scenario: fixture('orders'), settle: 300, patience: 1_500
 
 export function commandLine(flags: readonly string[], command: readonly string[], scenario = quick.scenario): string[] {
   return [
-    programPath('wherry'),
+    mainFileOf('wherry'),
     'check-operator',
     scenario,
     '--settle=300ms',

@@ -124,7 +124,7 @@ const container: Record<keyof Container, Fate> = {
   terminationMessagePolicy: allSettings,
   tty: allSettings,
   volumeDevices: applied(
-    'src/volumes/csi/csi-volumes.integration.test.ts: a raw block volume becomes a device of the container',
+    'src/volumes/csi/csi-volumes.slow.test.ts: a raw block volume becomes a device of the container',
   ),
   volumeMounts: applied(
     'test/node/kubelet/kubelet.test.ts: a pod runs its init containers in order, then its apps, with',

@@ -3,7 +3,7 @@ import { openDataDirectory } from '../disk/data-directory.ts';
 import { openMember } from './members.ts';
 
 /**
- * The process that kill.integration.test.ts kills: a single member that proposes items without end. argv[2] is its data
+ * The process that kill.slow.test.ts kills: a single member that proposes items without end. argv[2] is its data
  * directory. It prints a line `<number> <item>` for every applied item, including those from earlier runs. Each line is
  * one system call, so that none is cut in half.
  */

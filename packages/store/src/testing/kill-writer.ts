@@ -2,7 +2,7 @@ import { writeSync } from 'node:fs';
 import { openStore } from '../member/open.ts';
 
 /**
- * The process that kill.integration.test.ts kills. It writes pairs of keys into the store at argv[2], and reports every
+ * The process that kill.slow.test.ts kills. It writes pairs of keys into the store at argv[2], and reports every
  * acknowledged pair with a line `<writer> <number>`. Each line is one system call, so that none is cut in half.
  */
 const store = await openStore({ path: process.argv[2] as string });

@@ -1,8 +1,8 @@
 import { common, inert, testsIn, warns, withStatus, type Table } from './table.ts';
 
-const kubelet = testsIn('apps/kubelet/src/volumes/csi/csi-volumes.integration.test.ts');
-const calls = testsIn('apps/kubelet/src/testing/csi-fields.integration.test.ts');
-const scheduler = testsIn('apps/scheduler/src/binding/volume-binding.integration.test.ts');
+const kubelet = testsIn('apps/kubelet/src/volumes/csi/csi-volumes.slow.test.ts');
+const calls = testsIn('apps/kubelet/src/testing/csi-fields.slow.test.ts');
+const scheduler = testsIn('apps/scheduler/src/binding/volume-binding.slow.test.ts');
 const controller = testsIn('apps/controller-manager/src/integration/attachments.integration.test.ts');
 
 /** An entry for a field that only the sidecars of a driver read. */

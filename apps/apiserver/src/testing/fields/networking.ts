@@ -8,7 +8,7 @@ const hints = testsIn('apps/controller-manager/src/endpoint-slice/hints.test.ts'
 const dns = testsIn('apps/cluster-dns/src/core/answer.test.ts');
 const controllers = testsIn('apps/controller-manager/src/integration/networking.integration.test.ts');
 const scenarios = testsIn('apps/controller-manager/src/testing/scenarios.test.ts');
-const balancers = testsIn('apps/cloud-controller-manager/src/run.integration.test.ts');
+const balancers = testsIn('apps/cloud-controller-manager/src/run.slow.test.ts');
 const pool = testsIn('apps/cloud-controller-manager/src/hosts/assign-addresses.test.ts');
 const nodes = testsIn('apps/controller-manager/src/integration/nodes.integration.test.ts');
 

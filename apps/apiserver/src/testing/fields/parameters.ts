@@ -1,12 +1,12 @@
 import { inert, testsIn, warns, type Table } from './table.ts';
 
 const verbs = 'apps/apiserver/src/verbs';
-const lists = testsIn(`${verbs}/list.integration.test.ts`);
+const lists = testsIn(`${verbs}/list.slow.test.ts`);
 const watches = testsIn(`${verbs}/watch.integration.test.ts`);
 const deletions = testsIn(`${verbs}/delete.integration.test.ts`);
 const applies = testsIn(`${verbs}/apply.integration.test.ts`);
 const evictions = testsIn(`${verbs}/subresources/eviction.integration.test.ts`);
-const garbage = testsIn('apps/controller-manager/src/integration/garbage.integration.test.ts');
+const garbage = testsIn('apps/controller-manager/src/integration/garbage.slow.test.ts');
 const streams = testsIn('apps/apiserver/src/streaming/pods.integration.test.ts');
 const docker = testsIn('test/node/kubelet/streaming.test.ts');
 const here = testsIn('apps/apiserver/src/testing/fields/parameters.integration.test.ts');

@@ -2,9 +2,9 @@ import { blockVolume, csiSource, forSidecars, reachesDriver } from './csi.ts';
 import { common, testsIn, warns, withStatus, type Table } from './table.ts';
 
 const binder = testsIn('apps/controller-manager/src/persistent-volume/reconcile.test.ts');
-const volumes = testsIn('apps/controller-manager/src/integration/volumes.integration.test.ts');
+const volumes = testsIn('apps/controller-manager/src/integration/volumes.slow.test.ts');
 const localPath = testsIn('apps/controller-manager/src/local-path/claims.test.ts');
-const scheduler = testsIn('apps/scheduler/src/binding/volume-binding.integration.test.ts');
+const scheduler = testsIn('apps/scheduler/src/binding/volume-binding.slow.test.ts');
 const kubelet = testsIn('apps/kubelet/src/volumes/objects/claim-resolver.integration.test.ts');
 
 const nfs = testsIn('apps/kubelet/src/volumes/nfs/mount.test.ts')('mount gets the options of the volume');

@@ -3,7 +3,7 @@ import { testsIn, withStatus, type Table } from './table.ts';
 const controllers = 'apps/controller-manager/src';
 const scenarios = testsIn(`${controllers}/testing/scenarios.test.ts`);
 const sets = testsIn(`${controllers}/testing/sets-scenarios.test.ts`);
-const workloads = testsIn(`${controllers}/integration/workloads.integration.test.ts`);
+const workloads = testsIn(`${controllers}/integration/workloads.slow.test.ts`);
 const claims = testsIn(`${controllers}/stateful-set/volume-claims.test.ts`);
 const jobs = testsIn(`${controllers}/job/reconcile.test.ts`);
 const runningJobs = testsIn(`${controllers}/integration/jobs.integration.test.ts`);
@@ -68,7 +68,7 @@ const oneByOne = sets('a new template: replaces one pod at a time');
 
 const daemonSet: Table = {
   'minReadySeconds revisionHistoryLimit': sets('a DaemonSet applies minReadySeconds and revisionHistoryLimit'),
-  'selector template': testsIn(`${controllers}/integration/sets.integration.test.ts`)(
+  'selector template': testsIn(`${controllers}/integration/sets.slow.test.ts`)(
     'a DaemonSet runs a pod on every matching node and rolls out a new template',
   ),
   updateStrategy: {

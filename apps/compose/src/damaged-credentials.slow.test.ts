@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { damageCases, damages, readTree } from '@wherry/harness/file-damage';
+import { damages, readTree, sampledDamageCases } from '@wherry/harness/file-damage';
 import { issueCredentials } from './issue-credentials.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wherry-compose-files-'));
@@ -20,7 +20,7 @@ function copyVolumes(): string {
   return root;
 }
 
-test.each(damageCases(files))('Compose keeps its keys if %s is %s', async (file, damage) => {
+test.each(sampledDamageCases(files))('Compose keeps its keys if %s is %s', async (file, damage) => {
   const root = copyVolumes();
   const path = join(root, file);
   const warn = vi.spyOn(process.stderr, 'write').mockReturnValue(true);

@@ -3,11 +3,12 @@ import { mkdtempDisposableSync, mkdirSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { allowFirstStart } from '@wherry/store/first-start';
+import { mainFileOf } from '@wherry/harness/programs';
 import { expect, test } from 'vitest';
 
 test('an apiserver without a certificate names the missing flag', () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'wherry-apiserver-'));
-  const args = [join(import.meta.dirname, 'main.ts'), `--data-dir=${folder.path}`];
+  const args = [mainFileOf('apiserver'), `--data-dir=${folder.path}`];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   expect([status, stdout + stderr]).toEqual([1, expect.stringContaining('--tls-cert-file is required')]);
 });
@@ -15,7 +16,7 @@ test('an apiserver without a certificate names the missing flag', () => {
 test('with --require-store, an apiserver creates a store only at its first start', () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'wherry-apiserver-'));
   const start = (): string => {
-    const args = [join(import.meta.dirname, 'main.ts'), `--data-dir=${folder.path}`, '--require-store'];
+    const args = [mainFileOf('apiserver'), `--data-dir=${folder.path}`, '--require-store'];
     return spawnSync(process.execPath, args, { encoding: 'utf8' }).output.join('');
   };
   mkdirSync(join(folder.path, 'lost+found'));

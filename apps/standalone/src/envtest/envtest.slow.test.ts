@@ -6,11 +6,11 @@ import { connect, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { configMaps, deployments, namespaces, nodes, persistentVolumeClaims, pods, serviceAccounts } from '@wherry/api';
 import { retry, runProgram } from '@wherry/basics';
 import { customResource, RestClient } from '@wherry/client';
 import { createCa, issue } from '@wherry/pki';
+import { mainFileOf } from '@wherry/harness/programs';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { stringify } from 'yaml';
 import { eventually } from '@wherry/harness/wait';
@@ -20,7 +20,7 @@ import { freePort } from '@wherry/harness/free-port';
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 60_000 });
 
-const wherry = fileURLToPath(new URL('../../../wherry/src/main.ts', import.meta.url));
+const wherry = mainFileOf('wherry');
 const namespace = 'default';
 const patience = { timeoutMs: 60_000 };
 const containers = [{ name: 'c', image: 'x', securityContext: { privileged: true } }];

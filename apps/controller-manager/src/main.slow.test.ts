@@ -4,6 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { mainFileOf } from '@wherry/harness/programs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { configMaps, deployments, events, leases, pods, replicaSets, type Deployment } from '@wherry/api';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
@@ -47,7 +48,7 @@ function start(port: number, flags: readonly string[] = []): { child: ChildProce
   const child = spawn(
     process.execPath,
     [
-      join(import.meta.dirname, 'main.ts'),
+      mainFileOf('controller-manager'),
       `--kubeconfig=${join(dir, 'kubeconfig')}`,
       `--root-ca-file=${join(dir, 'ca.crt')}`,
       `--client-ca-file=${join(dir, 'ca.crt')}`,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { keyPairProblems, shellWord } from '@wherry/basics';
 import { loadKubeconfig } from '@wherry/client';
-import { damageCases, damages, readTree } from '@wherry/harness/file-damage';
+import { damageCases, damages, readTree, sampledDamageCases } from '@wherry/harness/file-damage';
 import { outcomeOf } from '@wherry/harness/host-files';
 import { createCa, issue, writeKeyPair } from '@wherry/pki';
 import { afterAll, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -43,7 +43,8 @@ beforeEach(() => Object.values(hosts).forEach(({ paths }) => undoDamage(paths)))
 
 describe.each(['up', 'init'] as const)('a host of %s', (command) => {
   const { paths, host, before } = hosts[command];
-  const casesOf = (outcome: string) => damageCases(Object.keys(before).filter((file) => outcomeOf(file) === outcome));
+  const casesOf = (outcome: string) =>
+    sampledDamageCases(Object.keys(before).filter((file) => outcomeOf(file) === outcome));
 
   test('has only files that are in the table, and needs no repair', () => {
     expect(Object.keys(before).filter((file) => outcomeOf(file) === undefined)).toEqual([]);

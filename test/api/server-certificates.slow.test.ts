@@ -16,6 +16,7 @@ import { connectExtender } from '../../apps/scheduler/src/extenders/post-json.ts
 import { writeKubeconfig } from '../harness/control-plane/write-kubeconfig.ts';
 import { kubectl } from '../harness/programs.ts';
 import { run } from '../harness/run.ts';
+import { isSoak } from '../harness/soak.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'server-certificates-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -170,7 +171,7 @@ const chains: Chain[] = [
   },
 ];
 
-/** The table above shows that all clients share one verification, so these chains are only given to one, and to kubectl. */
+/** The table above shows that all clients share one verification, so these chains are only given to one. */
 const oddChains: Chain[] = [
   {
     name: 'many constraints and names',
@@ -299,11 +300,16 @@ const oddChains: Chain[] = [
 
 test.for([...chains, ...oddChains])('$name: $result', async (row) => {
   const { result, certificates } = row;
-  const asked = oddChains.includes(row) ? /admission|kubectl/ : undefined;
   const chain: KeyPair[] = [];
   for (const one of certificates) chain.unshift(create(one, chain[0]));
-  await expectFromAll(result, chain.slice(0, chain.length - 1 || 1), chain.at(-1)!.cert, asked);
+  await expectFromAll(result, chain.slice(0, chain.length - 1 || 1), chain.at(-1)!.cert, clientsFor(row));
 });
+
+/** In the soak, kubectl confirms that each row has upstream's result. The tests below always ask all clients. */
+function clientsFor(row: Chain): RegExp {
+  if (!isSoak) return /admission/;
+  return oddChains.includes(row) ? /admission|kubectl/ : /./;
+}
 
 test('an authority with the right subject and another key is unknown, also if the server sends it', async () => {
   const [trusted, other] = [create(`${ca} /CN=same`), create(`${ca} /CN=same`)];

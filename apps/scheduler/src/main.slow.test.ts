@@ -7,7 +7,6 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import {
   clusterRoleBindings,
   clusterRoles,
@@ -20,6 +19,7 @@ import {
   type Pod,
   type TokenRequest,
 } from '@wherry/api';
+import { mainFileOf } from '@wherry/harness/programs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { freePort } from '@wherry/harness/free-port';
@@ -62,7 +62,7 @@ afterAll(async () => {
 
 /** Starts the daemon and collects the messages of its log. */
 function start(...flags: string[]) {
-  const main = fileURLToPath(new URL('main.ts', import.meta.url));
+  const main = mainFileOf('scheduler');
   const all = ['--kubeconfig', join(directory, 'kubeconfig'), '--bind-address=127.0.0.1', ...flags];
   const child = spawn(process.execPath, [main, ...all], { stdio: ['ignore', 'inherit', 'pipe'] });
   children.push(child);

@@ -4,7 +4,8 @@ import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'n
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { programPath } from '@wherry/bundle/program-path';
+import { mainFileOf } from '@wherry/harness/programs';
+import { run as runProcess } from '@wherry/harness/run';
 import { afterAll, expect, test } from 'vitest';
 import { eventually } from '@wherry/harness/wait';
 import { runCommand } from '../../testing/run-command.ts';
@@ -14,7 +15,7 @@ const folder = temporaryFolder(afterAll);
 const timeout = 180_000;
 
 async function play(...args: string[]) {
-  const child = spawn(process.execPath, [programPath('wherry'), 'play', '--json', ...args], {
+  const child = spawn(process.execPath, [mainFileOf('wherry'), 'play', '--json', ...args], {
     cwd: folder,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -28,9 +29,10 @@ async function play(...args: string[]) {
 }
 
 async function refusal(...args: string[]): Promise<string> {
-  const { code, out, err } = await runCommand(['play', '--json', ...args], { folder });
-  expect([code, out, err.split('\n').length]).toEqual([1, '', 2]);
-  return err;
+  const command = [mainFileOf('wherry'), 'play', '--json', ...args];
+  const { code, stdout, stderr } = await runProcess(process.execPath, command, { cwd: folder });
+  expect([code, stdout, stderr.split('\n').length]).toEqual([1, '', 2]);
+  return stderr;
 }
 
 test('a data folder keeps the objects, serves one cluster at a time, and is refused when damaged', {
@@ -63,7 +65,7 @@ test('a data folder keeps the objects, serves one cluster at a time, and is refu
 
 test('pods run programs without --json, except in a data folder that was used without them', { timeout }, async () => {
   const firstLine = async (...args: string[]): Promise<string> => {
-    const child = spawn(process.execPath, [programPath('wherry'), 'play', '--no-browser', ...args], { cwd: folder });
+    const child = spawn(process.execPath, [mainFileOf('wherry'), 'play', '--no-browser', ...args], { cwd: folder });
     const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
     child.kill();
     // The cluster's process shares the error stream, so this also waits for it.

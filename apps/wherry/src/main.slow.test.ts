@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { ensureEtcdPki } from '@wherry/pki';
+import { mainFileOf } from '@wherry/harness/programs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
-const main = fileURLToPath(new URL('main.ts', import.meta.url));
+const main = mainFileOf('wherry');
 /** Time limit that no command exceeds, even on a slow machine. */
 const killAfterMs = 75_000;
 const testTimeoutMs = 90_000;

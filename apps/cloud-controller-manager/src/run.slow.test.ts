@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { configMaps, events, type Node, nodes, pods, type Pod, type Service, services } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
+import { mainFileOf } from '@wherry/harness/programs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { eventually } from '@wherry/harness/wait';
@@ -129,7 +130,7 @@ describe('on hosts without a cloud, a Service of type LoadBalancer', () => {
     const users = [{ name: 'u', user }];
     writeFileSync(kubeconfig, JSON.stringify({ 'current-context': 'c', contexts, clusters, users }));
     const { port } = kubeProxy.address() as AddressInfo;
-    const main = new URL('main.ts', import.meta.url).pathname;
+    const main = mainFileOf('cloud-controller-manager');
     const flags = [`--kubeconfig=${kubeconfig}`, `--kube-proxy-port=${port}`, '--bind-address=127.0.0.1', '--port=0'];
     await create('process', 80);
     for (const more of [[], ['--leader-elect']]) {

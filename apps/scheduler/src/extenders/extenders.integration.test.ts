@@ -123,3 +123,18 @@ test('lets the extender choose the victims of a preemption', async () => {
   await fixture.outcomeOf(podFixture({ name: 'high', cpu: 4, spec: { priority: 10 } }));
   await eventually(() => expect(fixture.preempted).toEqual(['low-b']));
 });
+
+test('a pod that is deleted while the extender is asked takes no place on a node', async () => {
+  const extender = { urlPrefix: url, nodeCacheCapable: true, filterVerb: 'filter' };
+  await using fixture = await startScheduler({ extenders: [extender] }, '.');
+  const { changes } = fixture.scheduler;
+  const deleted = podFixture({ name: 'deleted' });
+  answers['filter'] = ({ Pod: pod, NodeNames }) => {
+    if (pod.metadata.name === 'deleted') changes.removePod(deleted);
+    return { NodeNames };
+  };
+  changes.setNode(undefined, nodeFixture({ name: 'a', pods: 1 }));
+  changes.setPod(undefined, deleted);
+  await eventually(() => requests.includes('filter deleted'));
+  expect(await fixture.outcomeOf(podFixture({ name: 'next' }))).toBe('a');
+});

@@ -2,7 +2,7 @@ const { globSync } = require('node:fs');
 const { dirname, sep } = require('node:path');
 
 /** The four groups of ARCHITECTURE.md. */
-const groups = require('./scripts/groups.json');
+const groups = require('./test/repository/groups.json');
 const inside = (folders) => `^(${folders.join('|')})/`;
 
 /** The allowed imports between packages (ARCHITECTURE.md). `from` may import the packages listed here and no others. */
@@ -166,7 +166,8 @@ for (const manifest of globSync('{apps,packages}/*/package.json', { cwd: __dirna
   const [parent, name] = dirname(manifest).split(sep);
   const folder = `${parent}/${name}`;
   const ownGroups = Object.values(groups).filter((folders) => folders.includes(folder));
-  if (ownGroups.length !== 1) throw new Error(`list ${folder} in exactly one of the groups in scripts/groups.json`);
+  if (ownGroups.length !== 1)
+    throw new Error(`list ${folder} in exactly one of the groups in test/repository/groups.json`);
   if (parent === 'packages' && !Object.hasOwn(ladder, name))
     throw new Error(`add ${name} to the ladder in ${__filename}`);
 }

@@ -1,6 +1,6 @@
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import groups from './scripts/groups.json' with { type: 'json' };
+import groups from './test/repository/groups.json' with { type: 'json' };
 import { filesOf } from './test/runner/select.ts';
 import { type Suite, suites } from './test/suites.ts';
 

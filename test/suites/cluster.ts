@@ -182,7 +182,7 @@ export const clusterSuites: readonly Suite[] = [
     name: 'why-workloads',
     level: 'all',
     minutes: 4,
-    files: 'test/cluster/why/!(*.integration).test.ts',
+    files: 'test/cluster/why/!(*.integration|*.slow).test.ts',
     covers: ['packages/diagnosis'],
     withoutRoot: true,
     programs: ['kubectl-1.36'],
@@ -208,7 +208,7 @@ export const clusterSuites: readonly Suite[] = [
     name: 'rehearse',
     level: 'all',
     minutes: 8,
-    files: 'test/cluster/rehearse/!(*.integration).test.ts',
+    files: 'test/cluster/rehearse/!(*.integration|*.slow).test.ts',
     covers: [
       'apps/rehearse/src',
       'apps/wherry/src/commands/rehearse',
@@ -257,7 +257,7 @@ export const clusterSuites: readonly Suite[] = [
     name: 'check-operator',
     level: 'all',
     minutes: 14,
-    files: 'test/cluster/check-operator/!(*.integration).test.ts',
+    files: 'test/cluster/check-operator/!(*.integration|*.slow).test.ts',
     covers: [
       'apps/{check-operator,standalone}',
       'apps/apiserver/src/pipeline',

@@ -171,7 +171,7 @@ const chains: Chain[] = [
   },
 ];
 
-/** The table above shows that all clients share one verification, so these chains are only given to one. */
+/** All clients share one verification, so even the soak gives these chains only to one, and to kubectl. */
 const oddChains: Chain[] = [
   {
     name: 'many constraints and names',

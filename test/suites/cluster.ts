@@ -18,7 +18,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'up',
     level: 'quick',
-    minutes: 2,
+    minutes: 3,
     files: 'test/cluster/up/*.test.ts',
     covers: [daemons, 'apps/wherry', 'deploy/{addons,demo}', 'scripts/{up,install,programs,sandbox}'],
     ...oneHost,

@@ -17,7 +17,7 @@ const stories: readonly Suite[] = [
   {
     name: 'join',
     level: 'ci',
-    minutes: 2,
+    minutes: 3,
     files: 'test/hosts/join/*.test.ts',
     covers: [
       'apps/wherry/src/{life-cycle,commands,certs}',

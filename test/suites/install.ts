@@ -8,7 +8,7 @@ export const installSuites: readonly Suite[] = [
   {
     name: 'package',
     level: 'ci',
-    minutes: 1,
+    minutes: 2,
     files: ['scripts/package-test', '--short'],
     covers: ['apps/{npm-package,standalone}', 'package*.json'],
     withoutRoot: true,

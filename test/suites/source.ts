@@ -15,7 +15,7 @@ export const sourceSuites: readonly Suite[] = [
   {
     name: 'check',
     level: 'ci',
-    minutes: 1,
+    minutes: 2,
     files: ['scripts/check'],
     covers: ['**'],
     withoutRoot: true,
@@ -33,7 +33,7 @@ export const sourceSuites: readonly Suite[] = [
   {
     name: 'fast',
     level: 'quick',
-    minutes: 1,
+    minutes: 2,
     files:
       '{apps/*/{src,page}/**,packages/*/src/**,test/{bench,harness,manual,repository,runner}}/!(*.integration|*.slow|*.heap).test.ts',
     covers: ['**'],
@@ -52,14 +52,14 @@ export const sourceSuites: readonly Suite[] = [
   {
     name: 'integration',
     level: 'quick',
-    minutes: 3,
+    minutes: 4,
     files: '{{apps/*/src,packages/*/src,test}/**/*.integration,docs/**/*}.test.ts',
     covers: ['**'],
     ...integration,
   },
   {
     name: 'slow-daemons',
-    minutes: 2,
+    minutes: 3,
     files: '{apps/!(wherry|compose|standalone|playground)/src,test/api}/**/*.slow.test.ts',
     covers: [daemons, 'apps/{cloud-controller-manager,ingress-certificates}', 'packages/kubectl'],
     ...slow,
@@ -80,7 +80,7 @@ export const sourceSuites: readonly Suite[] = [
   },
   {
     name: 'slow-tools',
-    minutes: 3,
+    minutes: 4,
     files: '{apps/{standalone,playground}/src,test/{cluster,manual,repository}}/**/*.slow.test.ts',
     covers: ['apps/{standalone,playground,rehearse,check-operator}', 'packages/diagnosis', 'docs', '*.md'],
     ...slow,

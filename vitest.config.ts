@@ -1,5 +1,6 @@
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { programPath } from './test/harness/programs.ts';
 import groups from './test/repository/groups.json' with { type: 'json' };
 import { filesOf } from './test/runner/select.ts';
 import { type Suite, suites } from './test/suites.ts';
@@ -31,6 +32,7 @@ function project(suite: Suite): TestProjectInlineConfiguration {
       include: filesOf(suite),
       setupFiles: ['test/harness/seed.ts', isSmall ? 'test/runner/compile-cache.ts' : 'test/runner/last-log-lines.ts'],
       globalSetup: [suite.isBundled ? 'test/runner/bundle.ts' : [], suite.setup ?? []].flat(),
+      env: { WHERRY_CLIENTS: programPath('') },
       isolate: !isSmall,
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,

@@ -106,7 +106,7 @@ describe('the systemd units', () => {
   test.each([
     { command: ['/home/me/wherry/node', '/home/me/wherry/main.ts'], protectHome: 'read-only', privateTmp: 'yes' },
     { command: ['/home/me/.nvm/node', '/opt/wherry/main.ts'], protectHome: 'read-only', privateTmp: 'yes' },
-    { command: ['/bin/node', '/opt/main.ts', '--config=/root/a.yaml'], protectHome: 'read-only', privateTmp: 'yes' },
+    { command: ['/bin/node', '/opt/main.ts', '--config=/home/a.yaml'], protectHome: 'read-only', privateTmp: 'yes' },
     { command: ['/bin/node', '/tmp/wherry/main.ts'], protectHome: 'yes', privateTmp: 'no' },
   ])('do not hide the files of $command', ({ command, protectHome, privateTmp }) => {
     for (const app of apps.filter((name) => name !== 'kubelet')) {

@@ -7,7 +7,7 @@ import { program } from 'commander';
 import { checkoutRoot } from '../harness/programs.ts';
 import type { Suite } from '../suites.ts';
 import { bundleOfThisRun } from './bundle.ts';
-import { takeCpuSecondsOfChildren } from './cpu-time.ts';
+import { takeCpuSeconds } from './cpu-time.ts';
 import type { Selection } from './select.ts';
 
 /** The content of .reports/SUITE.json. */
@@ -66,17 +66,17 @@ export async function runSuite(suite: Selection, vitestFlags: readonly string[],
   const startedMs = performance.now();
   const bundle = bundleFor(suite);
   const env = { ...process.env, ...suite.env, WHERRY_BUNDLE: bundle, WHERRY_CPU_FILE: resolve(cpuFile) };
+  // The progress may be read before the stream would have opened the file.
+  const log = createWriteStream('', { fd: openSync(logOf(suite), 'w') });
   // Installations and the bundle count for no suite.
-  takeCpuSecondsOfChildren();
+  await takeCpuSeconds();
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], env, timeout: timeoutMs });
   const stop = (): void => void child.kill();
   process.once('exit', stop);
-  // The progress may be read before the stream would have opened the file.
-  const log = createWriteStream('', { fd: openSync(logOf(suite), 'w') });
   for (const output of [child.stdout, child.stderr])
     for (const target of isShown ? [log, process.stdout] : [log]) output.pipe(target, { end: false });
   await once(child, 'close');
-  const cpuSeconds = takeCpuSecondsOfChildren();
+  const cpuSeconds = await takeCpuSeconds();
   process.off('exit', stop);
   await finished(log.end());
   const report: Report = {

@@ -1,5 +1,6 @@
 import { namespaces, roleBindings, roles, type Namespace } from '@wherry/api';
 import fc from 'fast-check';
+import { isSoak } from '@wherry/harness/soak';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { RawClient } from './raw-client.ts';
@@ -9,7 +10,6 @@ import { RawClient } from './raw-client.ts';
  * long, change a JavaScript prototype, or change anything outside that namespace.
  */
 const namespace = 'fuzz';
-const isSoak = process.env['WHERRY_SOAK'] !== undefined;
 const runs = isSoak ? 20_000 : 400;
 const maxCpuMs = 1_000;
 let cluster: TestApiserver;

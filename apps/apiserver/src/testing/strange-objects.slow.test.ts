@@ -2,6 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { customResourceDefinitions, resources, type Resource } from '@wherry/api';
 import { StatusError, type KubeObject } from '@wherry/apimachinery';
+import { isSoak } from '@wherry/harness/soak';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
 import { accepted, maximalObject } from './maximal-objects.ts';
@@ -13,7 +14,6 @@ import { strangeRequest, type Sample, type StrangeRequest } from './strange-requ
  * Sends requests made of real objects of all kinds, each with a few changes: fields that are missing, doubled or of
  * another type, strange texts and numbers, damaged bodies. FUZZ_SEED repeats a run, FUZZ_RUNS changes its length.
  */
-const isSoak = process.env['WHERRY_SOAK'] !== undefined;
 const seed = Number(process.env['FUZZ_SEED']);
 const runs = Number(process.env['FUZZ_RUNS'] ?? (isSoak ? 20_000 : 300));
 const rounds = isSoak ? 10 : 2;

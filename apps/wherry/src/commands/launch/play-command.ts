@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import { addAbortSignal, finished } from 'node:stream';
 import { programPath } from '@wherry/bundle/program-path';
 import type { ClientConfig } from '@wherry/client';
 import {
@@ -40,6 +41,9 @@ const flags = {
   json: bool(
     'When the cluster is ready, print one line of JSON with "kubeconfig", "server" and "dashboard". Opens no browser.',
   ),
+  'exit-on-stdin-close': bool(
+    'Stop the cluster when standard input is closed. If that is a pipe from a test, the cluster ends even when the test is killed.',
+  ),
 };
 
 interface RunningCluster {
@@ -66,7 +70,7 @@ wherry play
 wherry play --data-dir=./cluster -f ./manifests
 
 # Start a cluster for a test in any language
-wherry play --json --nodes=10`,
+wherry play --json --exit-on-stdin-close --nodes=10`,
   flags,
   run: async (invocation) => {
     const { flags: given, io, out } = invocation;
@@ -88,8 +92,9 @@ wherry play --json --nodes=10`,
       const ready = { kubeconfig: cluster.kubeconfig, server: cluster.config.servers[0], dashboard: dashboard.address };
       out(given.json ? `${JSON.stringify(ready)}\n` : readyText(given.nodes, cluster, dashboard.address));
       if (!given.json && !given['no-browser']) openBrowser(dashboard.address, io.env);
+      if (given['exit-on-stdin-close']) finished(addAbortSignal(signal, io.stdin).resume(), () => stop.abort());
       await Promise.race([dashboard.ended, cluster.ended]);
-      if (!io.signal.aborted) throw new CliError('the cluster has stopped unexpectedly');
+      if (!signal.aborted) throw new CliError('the cluster has stopped unexpectedly');
     } finally {
       stop.abort();
       await cluster.ended;

@@ -17,15 +17,16 @@ const timeout = 180_000;
 async function play(...args: string[]) {
   const child = spawn(process.execPath, [mainFileOf('wherry'), 'play', '--json', ...args], {
     cwd: folder,
-    stdio: ['ignore', 'pipe', 'inherit'],
+    stdio: ['pipe', 'pipe', 'inherit'],
   });
+  if (!args.includes('--exit-on-stdin-close')) child.stdin.end();
   const ended = once(child, 'close');
   const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
   const ready = JSON.parse(line) as { kubeconfig: string; server: string; dashboard: string };
   const run = async (...argv: string[]) =>
     (await runCommand(argv, { folder, env: { KUBECONFIG: ready.kubeconfig } })).out;
   const stop = (signal: NodeJS.Signals = 'SIGTERM') => (child.kill(signal), ended);
-  return { ...ready, run, stop, [Symbol.asyncDispose]: async () => void (await stop()) };
+  return { ...ready, input: child.stdin, ended, run, stop, [Symbol.asyncDispose]: async () => void (await stop()) };
 }
 
 async function refusal(...args: string[]): Promise<string> {
@@ -93,6 +94,15 @@ test('the cluster ends and removes its kubeconfig when the command is killed', {
   expect(existsSync(cluster.kubeconfig)).toBe(true);
   await cluster.stop('SIGKILL');
   await eventually(() => expect(existsSync(cluster.kubeconfig)).toBe(false));
+});
+
+test('--exit-on-stdin-close stops the cluster at the end of the input', { timeout }, async () => {
+  await using cluster = await play('--exit-on-stdin-close', '--nodes=1');
+  cluster.input.write('ignored\n');
+  expect(await cluster.run('get', 'nodes', '-o', 'name')).toBe('node/node-0\n');
+  cluster.input.end();
+  expect(await cluster.ended).toEqual([0, null]);
+  expect(existsSync(cluster.kubeconfig)).toBe(false);
 });
 
 test('bad input is refused with one line', { timeout }, async () => {

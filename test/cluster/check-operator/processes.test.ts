@@ -28,6 +28,18 @@ test.each([
   await eventually(async () => expect([...(await living()), ...folders()]).toEqual([]));
 });
 
+test('--exit-on-stdin-close ends the check and the operator at the end of the input', async () => {
+  const file = join(folderWith(), 'pid');
+  const operator = ['sh', '-c', `echo $$ > ${file}; exec sleep 1000`];
+  const command = start(process.execPath, commandLine(['--patience=5m', '--exit-on-stdin-close'], operator));
+  onTestFinished(() => void command.child.kill());
+  const pid = await eventually(() => /^(\d+)\n/.exec(readFileSync(file, 'utf8'))![1]);
+  command.child.stdin!.end();
+  expect(await command.exited).toBe(1);
+  await eventually(() => expect(command.output()).toContain('standard input was closed before the check had ended'));
+  await eventually(() => expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH'));
+});
+
 test('the operator inherits nothing that leads to another cluster', async () => {
   const env = { KUBERNETES_SERVICE_HOST: '127.0.0.1', KUBECONFIG: 'mine', TOKEN: 'secret', WANTED: 'yes' };
   const script = 'echo "[$KUBERNETES_SERVICE_HOST$TOKEN$(ls -A ~)] $WANTED $GIVEN"; grep server: "$KUBECONFIG"';

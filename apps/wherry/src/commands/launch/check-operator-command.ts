@@ -16,6 +16,7 @@ import {
   type CommandSpec,
   type Invocation,
 } from '@wherry/command-line';
+import { abortOnClose, exitOnStdinCloseFlag } from './stdin-close.ts';
 
 const flags = {
   filename: array(
@@ -44,6 +45,7 @@ const flags = {
   controllers: list('The built-in controllers to run, such as "*,-job-controller". By default all run.'),
   json: bool('Print the report as JSON'),
   junit: string('A file to which the report is written as JUnit XML'),
+  'exit-on-stdin-close': exitOnStdinCloseFlag,
 };
 
 export const checkOperatorCommand: CommandSpec = defineCommand({
@@ -64,14 +66,18 @@ wherry check-operator config/samples/cache_v1_memcached.yaml -f dist/install.yam
 wherry check-operator scenario/ -f deploy/ --plan=kill --junit=report.xml -- python3 main.py`,
   flags,
   run: async (invocation) => {
-    const { io, out, err } = invocation;
+    const { flags: given, io, out, err } = invocation;
     const options = optionsOf(invocation);
     const child = spawn(process.execPath, [programPath('check-operator')], { cwd: io.cwd, env: io.env });
     child.stdin.write(`${JSON.stringify(options)}\n`);
     child.stdout.setEncoding('utf8').on('data', out);
     child.stderr.setEncoding('utf8').on('data', err);
-    void waitForAbort(io.signal).then(() => child.stdin.destroy());
+    const stop = new AbortController();
+    if (given['exit-on-stdin-close']) abortOnClose(io.stdin, stop);
+    void Promise.race([waitForAbort(io.signal), waitForAbort(stop.signal)]).then(() => child.stdin.destroy());
     const [code, signal] = (await once(child, 'close')) as [number | null, string | null];
+    if (stop.signal.aborted && code === 130) throw new CliError('standard input was closed before the check had ended');
+    stop.abort();
     if (code === null && !io.signal.aborted) throw new CliError(`the checker was ended by ${signal}`);
     if (code !== 0) throw new SilentExit(code ?? 130);
   },

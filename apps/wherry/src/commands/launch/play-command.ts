@@ -2,7 +2,6 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { addAbortSignal, finished } from 'node:stream';
 import { programPath } from '@wherry/bundle/program-path';
 import type { ClientConfig } from '@wherry/client';
 import {
@@ -18,6 +17,7 @@ import {
 } from '@wherry/command-line';
 import { describeAccess } from './describe-access.ts';
 import { openBrowser, startDashboard } from './start-dashboard.ts';
+import { abortOnClose, exitOnStdinCloseFlag } from './stdin-close.ts';
 
 const maxNodes = 5_000;
 
@@ -41,9 +41,7 @@ const flags = {
   json: bool(
     'When the cluster is ready, print one line of JSON with "kubeconfig", "server" and "dashboard". Opens no browser.',
   ),
-  'exit-on-stdin-close': bool(
-    'Stop the cluster when standard input is closed. If that is a pipe from a test, the cluster ends even when the test is killed.',
-  ),
+  'exit-on-stdin-close': exitOnStdinCloseFlag,
 };
 
 interface RunningCluster {
@@ -92,7 +90,7 @@ wherry play --json --exit-on-stdin-close --nodes=10`,
       const ready = { kubeconfig: cluster.kubeconfig, server: cluster.config.servers[0], dashboard: dashboard.address };
       out(given.json ? `${JSON.stringify(ready)}\n` : readyText(given.nodes, cluster, dashboard.address));
       if (!given.json && !given['no-browser']) openBrowser(dashboard.address, io.env);
-      if (given['exit-on-stdin-close']) finished(addAbortSignal(signal, io.stdin).resume(), () => stop.abort());
+      if (given['exit-on-stdin-close']) abortOnClose(io.stdin, stop);
       await Promise.race([dashboard.ended, cluster.ended]);
       if (!signal.aborted) throw new CliError('the cluster has stopped unexpectedly');
     } finally {

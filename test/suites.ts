@@ -1,5 +1,6 @@
 import { apiSuites } from './suites/api.ts';
 import { clusterSuites } from './suites/cluster.ts';
+import { exampleSuites } from './suites/examples.ts';
 import { hostsSuites } from './suites/hosts.ts';
 import { installSuites } from './suites/install.ts';
 import { manualSuites } from './suites/manual.ts';
@@ -22,6 +23,7 @@ export const suites: readonly Suite[] = [
   ...hostsSuites,
   ...manualSuites,
   ...installSuites,
+  ...exampleSuites,
 ];
 
 /** Some integration tests use these programs, and are skipped on a host that cannot get them. */

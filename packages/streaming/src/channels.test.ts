@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -55,6 +56,17 @@ test.each(['v4.base64.channel.k8s.io', 'base64.channel.k8s.io'])('%s encodes all
   const [message, isBinary] = (await once(client, 'message')) as [Buffer, boolean];
   expect([message.toString(), isBinary]).toEqual([`1${Buffer.from('out').toString('base64')}`, false]);
   client.terminate();
+});
+
+test('a large write arrives in messages of at most 32 KiB of data', async () => {
+  const { client, channels } = await pair('v4.channel.k8s.io');
+  const data = randomBytes(70_000);
+  const pieces: Buffer[] = [];
+  client.on('message', (message: Buffer) => pieces.push(message.subarray(1)));
+  channels.writer(1).end(data, () => channels.close());
+  await once(client, 'close');
+  expect(pieces.map(({ length }) => length)).toEqual([32_768, 32_768, 4_464]);
+  expect(Buffer.concat(pieces).equals(data)).toBe(true);
 });
 
 test('only v5 can close a single channel', async () => {

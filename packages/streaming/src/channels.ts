@@ -1,5 +1,6 @@
 import { Readable, Writable } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { splitIntoMessages } from './message-size.ts';
 import { lingerMs } from './spdy/connection.ts';
 
 /** Options for servers of channels. By default, ws gives a slow client only 30 seconds for the rest of the output. */
@@ -121,7 +122,10 @@ export class ChannelSocket {
 
   writer(channelNumber: number): Writable {
     return new Writable({
-      write: (chunk: Buffer, _encoding, done) => this.send(channelNumber, chunk, () => done()),
+      write: (chunk: Buffer, _encoding, done) => {
+        const pieces = splitIntoMessages(chunk);
+        for (const piece of pieces) this.send(channelNumber, piece, piece === pieces.at(-1) ? done : undefined);
+      },
     });
   }
 

@@ -8,6 +8,7 @@ export {
   type ChannelProtocol,
   webSocketOptions,
 } from './channels.ts';
+export { splitIntoMessages } from './message-size.ts';
 export { lingerMs, SpdyConnection, SpdyStream } from './spdy/connection.ts';
 export type { SpdyHeaders } from './spdy/header-block.ts';
 export { SpdyError } from './spdy/frames.ts';

@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import { splitIntoMessages } from '@wherry/streaming';
 import type { WebSocket } from 'ws';
 
 /** Upstream's WebSocket protocols for logs. Each message contains a part of the log. */
@@ -34,7 +35,7 @@ export async function sendLogs(
     // As in upstream, an empty first message shows that the stream is open.
     await send(client, base64 ? '' : Buffer.alloc(0));
     for await (const chunk of log as AsyncIterable<Buffer>)
-      await send(client, base64 ? chunk.toString('base64') : chunk);
+      for (const piece of splitIntoMessages(chunk)) await send(client, base64 ? piece.toString('base64') : piece);
     client.close(1000);
   } catch {
     // The client or the kubelet has disconnected.

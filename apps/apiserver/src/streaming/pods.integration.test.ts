@@ -207,6 +207,10 @@ test('a log can be read over a WebSocket, as bytes or as base64', async () => {
   const refused = await refusal(cluster.client.webSocket(path, {}, ['nonsense']));
   expect(refused.message).toContain('none of the WebSocket protocols nonsense is served');
   expect((await refusal(cluster.client.webSocket(path, { tailLines: '-1' }, ['binary.k8s.io']))).code).toBe(422);
+  answer = { status: 200, body: 'a long log\n'.repeat(200_000) };
+  const messages = await read('binary.k8s.io');
+  expect(messages.join('')).toBe(answer.body);
+  expect(Math.max(...messages.map(({ length }) => length))).toBeLessThanOrEqual(32_768);
 });
 
 test('errors of the kubelet reach the client', async () => {

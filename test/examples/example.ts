@@ -1,12 +1,12 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readPage } from '../harness/pages/markdown.ts';
 import { eventually } from '../harness/wait.ts';
 import { User } from './user.ts';
 
 interface Example {
   readonly folder: string;
+  /** Programs that the user has besides the toolchain. */
+  readonly programs?: readonly string[];
   /** The commands that run only the tests with a cluster, and only the one with `check-operator`. */
   readonly commands: { readonly cluster: string; readonly check: string };
   /** Patterns for the command lines of the test's process, and of the operator that `check-operator` starts. */
@@ -18,12 +18,12 @@ interface Example {
 const clusterProcess = /lib\/(play\.mjs|envtest\.mjs kube-apiserver)/;
 
 /** Declares the tests of an example. They run in order, and the first one installs the example's dependencies. */
-export function testExample({ folder, commands, processes, bug }: Example): User {
+export function testExample({ folder, programs = [], commands, processes, bug }: Example): User {
   const user = new User();
   const noProcessIsLeft = () => eventually(() => expect(user.processes()).toEqual([]));
   const find = (pattern: RegExp) =>
     eventually(`${pattern} runs`, () => user.processes().find(({ command }) => pattern.test(command)) ?? false);
-  beforeAll(() => user.install(folder));
+  beforeAll(() => user.install(folder, programs));
   afterAll(() => user.remove());
 
   test('the commands of the README pass, and leave no process', async () => {
@@ -47,11 +47,7 @@ export function testExample({ folder, commands, processes, bug }: Example): User
   });
 
   test('the test fails if the operator sets no owner reference', async () => {
-    const file = join(user.project, bug.file);
-    const source = readFileSync(file, 'utf8');
-    expect(source).toContain(bug.from);
-    writeFileSync(file, source.replace(bug.from, bug.to));
-    onTestFinished(() => writeFileSync(file, source));
+    user.replace(bug.file, bug.from, bug.to);
     const { code, stdout, stderr } = await user.run(commands.cluster);
     expect(stdout + stderr).toContain(bug.failure);
     expect(code).not.toBe(0);

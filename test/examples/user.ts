@@ -1,7 +1,8 @@
-import { copyFileSync, cpSync, globSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
+import { copyFileSync, cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
+import { expect, onTestFinished } from 'vitest';
 import { unlessFailing } from '../../apps/wherry/src/host/expected-errors.ts';
 import { checkoutRoot } from '../harness/programs.ts';
 import { ok, type Result, run } from '../harness/run.ts';
@@ -15,19 +16,28 @@ const timeoutMs = 1_500_000;
 export class User {
   readonly #folder = mkdtempSync(join(tmpdir(), 'wherry-example-'));
   /** The copy of the example. */
-  readonly project: string = join(this.#folder, 'project');
+  readonly #project = join(this.#folder, 'project');
 
-  async install(example: string): Promise<void> {
+  async install(example: string, programs: readonly string[]): Promise<void> {
     const folder = this.#folder;
     // Each `npm pack` writes the checkout's dist folder, and several suites may run at once.
     await ok('flock', ['package.json', 'npm', 'pack', `--pack-destination=${folder}`], { timeoutMs });
     await ok('npm', ['install', '--global', `--prefix=${folder}`, ...globSync(`${folder}/*.tgz`)], { timeoutMs });
-    copyFileSync(process.execPath, join(folder, 'bin/node'));
+    for (const path of [process.execPath, ...programs]) copyFileSync(path, join(folder, 'bin', basename(path)));
     const files = await ok('git', ['ls-files', '--cached', '--others', '--exclude-standard', example]);
     for (const file of files.trim().split('\n'))
-      cpSync(join(checkoutRoot, file), join(this.project, relative(example, file)));
+      cpSync(join(checkoutRoot, file), join(this.#project, relative(example, file)));
     mkdirSync(join(folder, 'tmp'));
     if (isRoot) await ok('chown', ['-R', `${nobody}:${nobody}`, folder]);
+  }
+
+  /** Changes a file of the project until the end of the current test. */
+  replace(file: string, from: string, to: string): void {
+    const path = join(this.#project, file);
+    const source = readFileSync(path, 'utf8');
+    expect(source).toContain(from);
+    writeFileSync(path, source.replace(from, to));
+    onTestFinished(() => writeFileSync(path, source));
   }
 
   /** Runs shell commands in the project, until one fails. */
@@ -43,7 +53,7 @@ export class User {
     };
     const identity = isRoot ? [`--reuid=${nobody}`, `--regid=${nobody}`, '--clear-groups'] : [];
     // Without `exit`, the shell would replace itself with the last command.
-    return run('setpriv', [...identity, 'bash', '-ec', `${commands}\nexit`], { cwd: this.project, env, timeoutMs });
+    return run('setpriv', [...identity, 'bash', '-ec', `${commands}\nexit`], { cwd: this.#project, env, timeoutMs });
   }
 
   /** Returns all processes that `run` has started, directly or not. They inherit its PATH. */

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import {
   configMaps,
@@ -105,6 +106,43 @@ test('mutating webhooks run in order, and again after a change if reinvocation i
   expect(made).toMatchObject({ data: { own: '1', first: '1', last: '1' } });
   expect(made).not.toHaveProperty('nonsense');
   expect(seen).toEqual(['first own', 'never own,first', 'last own,first', 'first own,first,last']);
+});
+
+test('calls share a connection, but not with a webhook that trusts another CA', async () => {
+  const connections = new Set<Socket>();
+  const url = server.on('/shared', (_request, { socket }) => {
+    connections.add(socket);
+    return { allowed: true };
+  });
+  await mutating(webhook('first', url), webhook('second', url), webhook('third', url));
+  const caBundle = encoded((await createCa('other')).cert);
+  await validating(webhook('other', url, { clientConfig: { url, caBundle } }));
+  await expect(maps().create(configMap('shared'))).rejects.toThrow(/"other.example.com".*unknown authority/);
+  expect(connections.size).toBe(1);
+});
+
+test('a call is repeated if the webhook closes a connection that was idle', async () => {
+  const used = new Set<Socket>();
+  const url = server.on('/closing', (_request, { socket }) => {
+    if (used.has(socket)) return () => socket.destroy();
+    used.add(socket);
+    return { allowed: true };
+  });
+  await mutating(webhook('first', url), webhook('second', url));
+  await maps().create(configMap('repeated'));
+  expect(used.size).toBe(2);
+});
+
+test('a call is repeated only once', async () => {
+  let calls = 0;
+  const working = server.on('/working', () => ({ allowed: true }));
+  const crashing = server.on('/crashing', (_request, { socket }) => {
+    calls++;
+    return () => socket.destroy();
+  });
+  await mutating(webhook('working', working), webhook('crashing', crashing));
+  await expect(maps().create(configMap('crashed'))).rejects.toThrow('failed calling webhook "crashing.example.com"');
+  expect(calls).toBe(2);
 });
 
 test('a webhook receives the user, the operation, both objects and the options', async () => {

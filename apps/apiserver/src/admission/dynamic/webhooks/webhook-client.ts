@@ -1,11 +1,11 @@
 import type { IncomingMessage } from 'node:http';
-import { request } from 'node:https';
 import type { Service, WebhookClientConfig } from '@wherry/api';
 import { parseExactJson, type JsonMap } from '@wherry/apimachinery';
 import { hostOfUrl, tracing, type TraceHeaders } from '@wherry/basics';
 import { findCachedObject, type Registry } from '../../../registry/registry.ts';
 import { pickReadyEndpoint } from '../../../registry/services/endpoints.ts';
 import { checkNotSimulated } from '../../../registry/services/proxyable-addresses.ts';
+import { sendRequest } from './connection-pool.ts';
 
 const maxAnswerBytes = 3 * 1024 * 1024;
 const maxShownLetters = 2_048;
@@ -81,20 +81,13 @@ async function post(url: URL, connection: Connection, { body, signal }: Call, la
     'content-length': Buffer.byteLength(body),
     'user-agent': 'kube-apiserver-admission',
   };
-  // Every request uses a new connection, because the server may have just closed an idle one.
-  const { connectVerified: createConnection } = await import('@wherry/pki/verify');
   const options = {
     ...connection,
-    createConnection,
-    defaultPort: 443,
     method: 'POST',
     signal: signal ? AbortSignal.any([signal, late]) : late,
   };
   const send = (trace?: TraceHeaders): Promise<IncomingMessage> =>
-    new Promise((resolve, reject) => {
-      const sent = request(url, { ...options, headers: { ...headers, ...trace } });
-      sent.on('response', resolve).on('error', reject).end(body);
-    });
+    sendRequest(url, { ...options, headers: { ...headers, ...trace } }, body);
   const answer = await (tracing.tracer?.request('POST', url.href, send) ?? send());
   const text = await readText(answer);
   const { statusCode = 0 } = answer;

@@ -49,6 +49,7 @@ export function registryFromOptions(
   return buildRegistry({
     storage: options.storage,
     isSimulatedAddress: options.isSimulatedAddress,
+    rejectsOutdatedManagers: options.rejectsOutdatedManagers,
     capacity: options.capacity,
     history: { retentionMs: options.compactionRetentionMs, recentMs: options.compactionIntervalMs || Infinity },
     serviceIps,
@@ -93,6 +94,7 @@ interface RegistryOptions {
   now: (() => number) | undefined;
   tracing: ApiserverTracing | undefined;
   isSimulatedAddress: ApiserverOptions['isSimulatedAddress'];
+  rejectsOutdatedManagers: boolean | undefined;
   log: Logger;
   /** Called when the watch caches lose their connection to the store. They reconnect by themselves. */
   onError(error: unknown): void;
@@ -152,6 +154,7 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
     revisionTimestamps,
     tracing: options.tracing,
     isSimulatedAddress: isSimulatedAddress && ((address) => isSimulatedAddress(address, list)),
+    rejectsOutdatedManagers: options.rejectsOutdatedManagers,
     authenticator,
     ...authorization,
     log: options.log,

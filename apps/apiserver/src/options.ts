@@ -69,6 +69,8 @@ export interface ApiserverOptions {
   openSimulated?: ApiserverOptions['openBackend'];
   /** Whether a request for a custom resource waits until its new definition is established, instead of failing. */
   waitForNewDefinitions?: boolean | undefined;
+  /** Whether an apply fails as in upstream if the API version of a field manager was removed or lacks a field. */
+  rejectsOutdatedManagers?: boolean | undefined;
   /** One range, or one of each family with a comma between them. The first has the primary family. */
   serviceClusterIpRange: string;
   serviceNodePortRange: string;

@@ -76,17 +76,21 @@ function assemble(
     renew: (value) => renewed(value, resources, storage, encoding, convert && encodingOf),
   });
   const cache = new WatchCache(encoding);
+  const versions = new Map<string, Served>();
   const serve = (resource: Resource, scale: ScaleMapping | undefined): Served => ({
     resource,
     cache,
     strategy: customResourceStrategy(resource.subresources.includes('status'), () => source.isTerminating()),
     conversion: resource === storage || convert ? undefined : conversionOf(resource, storage),
     converter: convert && new VersionConverter(convert, resource, storage, encodingOf(apiVersionOf(resource))),
+    versions,
     scale,
   });
   const served = new Map<string, Served>();
   for (const { resource, isServed, scale } of parts) {
-    if (isServed) served.set(`${resource.group}/${resource.version}/${resource.plural}`, serve(resource, scale));
+    const version = serve(resource, scale);
+    versions.set(apiVersionOf(resource), version);
+    if (isServed) served.set(`${resource.group}/${resource.version}/${resource.plural}`, version);
   }
   return { storageName, cache, stored: serve(storage, storageScale), served };
 }

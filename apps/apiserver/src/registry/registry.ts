@@ -23,6 +23,7 @@ export interface Registry {
   readonly tracing?: ApiserverTracing | undefined;
   /** Undefined unless the cluster is simulated. */
   readonly isSimulatedAddress?: ((address: string) => boolean) | undefined;
+  readonly rejectsOutdatedManagers?: boolean | undefined;
   readonly log: Logger;
   /** Returns the current time, for timestamps. */
   readonly now: () => Date;

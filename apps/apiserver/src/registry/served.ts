@@ -30,6 +30,8 @@ export interface Served {
   readonly conversion: Conversion | undefined;
   /** Replaces `conversion` for custom resources with a conversion webhook. */
   readonly converter?: WebhookConverter | undefined;
+  /** All versions of a custom resource by apiVersion, including those that are not served. */
+  readonly versions?: ReadonlyMap<string, Served> | undefined;
   /** Set for custom resources with the subresource `scale`. Built-in kinds use `spec.replicas`. */
   readonly scale?: ScaleMapping | undefined;
 }

@@ -29,6 +29,7 @@ import type { Registry } from '../registry/registry.ts';
 import type { Served } from '../registry/served.ts';
 import type { ConvertSync } from './webhook-conversions.ts';
 import { emptyObject, managersAfterWrite, withoutManagedFields, fieldWriteContext } from './managed-fields.ts';
+import { rejectOutdatedManagers } from './outdated-managers.ts';
 import { storedManagersOf } from './stored-managers.ts';
 import type { WriteOptions } from './write-options.ts';
 
@@ -67,6 +68,7 @@ export function* applyObject(
   const empty = { ...emptyObject(schema), apiVersion: config['apiVersion'], kind: config['kind'] } as KubeObject;
   const before = live === undefined ? empty : withoutManagedFields(live);
   let managers: readonly FieldManager[] = live === undefined ? [] : storedManagersOf(served.resource, live);
+  if (registry.rejectsOutdatedManagers) rejectOutdatedManagers(served, managers, [before, config]);
   if (managers.length === 0 && live !== undefined) {
     const manager = { ...write.manager, operation: 'Update', name: 'before-first-apply' } as const;
     managers = managersAfterWrite({ ...write, manager }, [], empty, before);

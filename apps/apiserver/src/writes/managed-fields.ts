@@ -127,7 +127,7 @@ export function fieldWriteContext(
 
 /**
  * Returns the schema of another version of the resource, with functions for the conversion. Returns undefined if the
- * version is not served.
+ * version does not exist.
  */
 function viewOf(
   registry: Registry,
@@ -136,7 +136,7 @@ function viewOf(
   convertNow: ConvertSync | undefined,
 ): VersionedSchema | undefined {
   const { group, version } = splitApiVersion(apiVersion);
-  const other = findServed(registry, group, version, served.resource.plural);
+  const other = served.versions?.get(apiVersion) ?? findServed(registry, group, version, served.resource.plural);
   if (other === undefined || other.cache !== served.cache) return undefined;
   return {
     schema: other.resource.schema,

@@ -57,6 +57,7 @@ const apiserverRules: Record<keyof ApiserverOptions, Rule> = {
   permitPortSharing: 'boolean',
   openSimulated: 'function',
   proxyClient: 'object',
+  rejectsOutdatedManagers: 'boolean',
   requestTimeoutMs: 'number',
   securePort: 'number',
   serviceClusterIpRange: 'string',

@@ -45,6 +45,7 @@ function serverOptions(options: ApiserverOptions, credentials: ClusterCredential
     admissionConfig: options.admissionConfig && { ...options.admissionConfig, ignoresUnsupported: true },
     allowLoopbackNodes: true,
     waitForNewDefinitions: false,
+    rejectsOutdatedManagers: true,
     ...(proxyClient && { proxyClient }),
     // Endpoints must not be loopback addresses.
     ...(!/^(127\.|::1$|localhost$)/.test(advertiseAddress) && { advertiseAddress }),

@@ -46,7 +46,7 @@ export interface WriteContext {
   readonly schema: Schema;
   /**
    * The schema of the kind in another API version.
-   * @returns undefined if that version is not served
+   * @returns undefined if that version does not exist
    */
   versionedSchema(apiVersion: string): VersionedSchema | undefined;
   /** The fields that the endpoint ignores in requests, such as `status`. Clients do not become their owners. */
@@ -105,7 +105,7 @@ function adaptToSchemas(write: WriteContext, managers: readonly FieldManager[]):
 }
 
 /**
- * Removes changed and deleted fields from all managers. Managers of API versions that are no longer served are dropped.
+ * Removes changed and deleted fields from all managers. Managers of API versions that no longer exist are dropped.
  */
 function removeFromManagers(
   write: WriteContext,

@@ -1,7 +1,10 @@
-import { createServer, get, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { resolve } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
+
+// A static import of node:http would also load Node's WebSocket client.
+const { createServer, get } = process.getBuiltinModule('node:http');
 
 /** The settings that the stand-in for etcd passes on to the store in the apiserver. */
 export interface StoreSettings {

@@ -20,8 +20,7 @@ export class User {
 
   async install(example: string, programs: readonly string[]): Promise<void> {
     const folder = this.#folder;
-    // Each `npm pack` writes the checkout's dist folder, and several suites may run at once.
-    await ok('flock', ['package.json', 'npm', 'pack', `--pack-destination=${folder}`], { timeoutMs });
+    await ok('npm', ['pack', `--pack-destination=${folder}`], { timeoutMs });
     await ok('npm', ['install', '--global', `--prefix=${folder}`, ...globSync(`${folder}/*.tgz`)], { timeoutMs });
     for (const path of [process.execPath, ...programs]) copyFileSync(path, join(folder, 'bin', basename(path)));
     const files = await ok('git', ['ls-files', '--cached', '--others', '--exclude-standard', example]);

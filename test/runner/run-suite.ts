@@ -94,13 +94,13 @@ export async function runSuite(suite: Selection, vitestFlags: readonly string[],
   return report;
 }
 
-function commandOf({ name, files, only }: Selection, flags: readonly string[]): Command {
+function commandOf({ name, files, only, needsNetwork }: Selection, flags: readonly string[]): Command {
   // A program may need the network, so it isolates its own clusters.
   if (typeof files !== 'string') return files[0].endsWith('.ts') ? ['node', ...files] : files;
   const args = ['run', `--project=${name}`, '--reporter=default', '--reporter=json'];
   if (only) args.push(only);
   args.push(...flags);
-  return isRoot ? ['scripts/sandbox', 'vitest', ...args] : ['vitest', ...args];
+  return isRoot && !needsNetwork ? ['scripts/sandbox', 'vitest', ...args] : ['vitest', ...args];
 }
 
 function cpuSecondsOfSandboxes(file: string): number | undefined {

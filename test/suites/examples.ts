@@ -15,6 +15,9 @@ function example(language: string, minutes: number, linters: readonly string[] =
     files: `test/examples/${language}.test.ts`,
     covers: [`examples/operator-${language}`],
     withoutRoot: true,
+    needsNetwork: true,
+    // `npm pack` replaces the checkout's dist folder.
+    alone: true,
     programs: [`${language}-toolchain`, ...linters],
   };
 }

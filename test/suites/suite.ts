@@ -13,6 +13,8 @@ export interface Suite {
   readonly programs?: readonly string[];
   /** By default, a suite needs root, and its files run one by one in scripts/sandbox, with Docker and kubectl. */
   readonly withoutRoot?: true;
+  /** It downloads packages, so it runs outside the sandbox even under root. Only with `withoutRoot`. */
+  readonly needsNetwork?: true;
   /** Whether `wherry` and the daemons are the bundled programs of the packages. By default and without root, the sources run. */
   readonly isBundled?: boolean;
   /** The number of files that run at once. */

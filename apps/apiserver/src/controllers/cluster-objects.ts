@@ -7,13 +7,12 @@ import {
   type Resource,
   type ServiceCIDR,
 } from '@wherry/api';
-import { clone, deepEqual, isAlreadyExists, isConflict, isNotFound, type KubeObject } from '@wherry/apimachinery';
+import { clone, deepEqual, isConflict, isNotFound, type KubeObject } from '@wherry/apimachinery';
 import { apiserverUser } from '../access/identify.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import { formatMetaTime } from '../registry/object-meta.ts';
 import { findServed } from '../registry/registry.ts';
 import type { ServiceRanges } from '../registry/services/ip-range.ts';
-import { createObject } from '../writes/create.ts';
 import { updateObject } from '../writes/update.ts';
 import { reconcileApiServices } from './api-services.ts';
 import { publishAuthenticationConfig } from './authentication-config.ts';
@@ -43,16 +42,7 @@ const names = ['default', 'kube-system', 'kube-public', 'kube-node-lease'];
 
 /** Creates the system namespaces. */
 export async function ensureSystemNamespaces(registry: ServerRegistry, now: Date): Promise<void> {
-  const served = findServed(registry, namespaces.group, namespaces.version, namespaces.plural)!;
-  for (const name of names) {
-    if (served.cache.get(name)) continue;
-    const namespace = { kind: 'Namespace', apiVersion: 'v1', metadata: { name }, spec: {} } as KubeObject;
-    try {
-      await createObject(registry, served, namespace, '', { user: apiserverUser, now, dryRun: false });
-    } catch (error) {
-      if (!isAlreadyExists(error)) throw error;
-    }
-  }
+  for (const name of names) await createIfMissing(registry, namespaces, { metadata: { name }, spec: {} }, now);
 }
 
 /** Creates the PriorityClasses system-cluster-critical and system-node-critical. */

@@ -1,3 +1,4 @@
+import { namespaces } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '@wherry/harness/control-plane/cluster-fixture';
@@ -28,4 +29,10 @@ test.each(['statusz', 'flagz'])('/%s is open to the group system:monitoring, and
   await using other = new RestClient(await cluster.configFor('other'));
   expect(await get(`/${page}`, monitor)).toContain(`kube-apiserver ${page}`);
   await expect(get(`/${page}`, other)).rejects.toThrow(`cannot get path "/${page}"`);
+});
+
+test('the apiserver is the field manager of the namespaces that it creates at its start', async () => {
+  const { metadata } = await cluster.client.resource(namespaces).get('default');
+  const fieldsV1 = { 'f:metadata': { 'f:labels': { 'f:kubernetes.io/metadata.name': {} } } };
+  expect(metadata.managedFields).toMatchObject([{ manager: 'kube-apiserver', fieldsV1 }]);
 });

@@ -1,3 +1,4 @@
+import { formatFieldError } from '@wherry/apimachinery';
 import { describe, expect, test } from 'vitest';
 import { configMaps, namespaces } from '../resources/index.ts';
 import { createErrors, dns1123LabelMessage, metadata, updateErrors } from '../testing/validation.ts';
@@ -39,7 +40,17 @@ describe('metadata', () => {
     [
       'an owner has a uid',
       { ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name: 'p', uid: '' }] },
-      'metadata.ownerReferences[0].uid: Invalid value: "": must not be empty',
+      'metadata.ownerReferences[0].uid: Required value: must not be empty',
+    ],
+    [
+      'an owner has a version',
+      { ownerReferences: [{ apiVersion: 'apps/', kind: 'Pod', name: 'p', uid: 'u' }] },
+      'apiVersion: Invalid value: "apps/": must be <group>/<version> or <version>',
+    ],
+    [
+      'dependents are either orphaned or deleted',
+      { finalizers: ['orphan', 'foregroundDeletion'] },
+      'finalizer orphan and foregroundDeletion cannot be both set',
     ],
     [
       'a finalizer is qualified',
@@ -53,7 +64,7 @@ describe('metadata', () => {
   test('only one owner can be the controller', () => {
     const owner = (name: string): object => ({ apiVersion: 'v1', kind: 'Pod', name, uid: name, controller: true });
     expect(createErrors(configMaps, config({ ownerReferences: [owner('a'), owner('b')] })).join()).toContain(
-      'Only one reference can have Controller set to true. Found "true" in references for a and b',
+      'Only one reference can have Controller set to true. Found "true" in references for Pod/a and Pod/b',
     );
   });
 
@@ -88,4 +99,20 @@ test("an invalid reason of a condition has upstream's message", () => {
   expect(error?.detail).toContain(
     "must end with an alphanumeric character or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName',  or 'ReasonA,ReasonB',  or",
   );
+});
+
+test('a condition needs a type of its own and a time', () => {
+  const valid = {
+    type: 'A',
+    status: 'True',
+    reason: 'B',
+    message: '',
+    lastTransitionTime: '2024-01-01T00:00:00Z',
+  } as const;
+  const errors = validateConditions([valid, valid, { ...valid, type: '', lastTransitionTime: '' }], 'conditions');
+  expect([...errors].map(formatFieldError)).toEqual([
+    'conditions[1]: Duplicate value: "A"',
+    'conditions[2].type: Required value: is required',
+    'conditions[2].lastTransitionTime: Required value',
+  ]);
 });

@@ -133,21 +133,21 @@ function* validateOwnerReferences(references: readonly OwnerReference[]): FieldE
   let controller: OwnerReference | undefined;
   for (const [index, reference] of references.entries()) {
     const path = `${field}[${index}]`;
-    if (!isApiVersion(reference.apiVersion)) {
-      yield fieldInvalid(`${path}.apiVersion`, reference.apiVersion, 'version must not be empty');
+    if (reference.apiVersion !== '' && !isApiVersion(reference.apiVersion)) {
+      yield fieldInvalid(`${path}.apiVersion`, reference.apiVersion, 'must be <group>/<version> or <version>');
     }
-    if (reference.kind === '') yield fieldInvalid(`${path}.kind`, '', 'must not be empty');
-    if (reference.name === '') yield fieldInvalid(`${path}.name`, '', 'must not be empty');
-    if (reference.uid === '') yield fieldInvalid(`${path}.uid`, '', 'must not be empty');
+    for (const key of ['apiVersion', 'kind', 'name', 'uid'] as const) {
+      if (reference[key] === '') yield fieldRequired(`${path}.${key}`, 'must not be empty');
+    }
     if (reference.apiVersion === 'v1' && reference.kind === 'Event') {
       yield fieldInvalid(path, reference, '/v1, Kind=Event is disallowed from being an owner');
     }
     if (reference.controller !== true) continue;
     if (controller !== undefined) {
-      const detail = `Only one reference can have Controller set to true. Found "true" in references for ${controller.name} and ${reference.name}`;
+      const detail = `Only one reference can have Controller set to true. Found "true" in references for ${controller.kind}/${controller.name} and ${reference.kind}/${reference.name}`;
       yield fieldInvalid(field, references, detail);
     }
-    controller = reference;
+    controller ??= reference;
   }
 }
 
@@ -166,7 +166,7 @@ function* validateFinalizers(finalizers: readonly string[], isCustom: boolean): 
     }
   }
   if (finalizers.includes('orphan') && finalizers.includes('foregroundDeletion')) {
-    const detail = 'finalizer orphan and finalizer foregroundDeletion cannot be both set';
+    const detail = 'finalizer orphan and foregroundDeletion cannot be both set';
     yield fieldInvalid(field, finalizers, detail);
   }
 }
@@ -228,12 +228,13 @@ export function* validateConditions(list: readonly Condition[] | undefined, fiel
   for (const [index, condition] of (list ?? []).entries()) {
     const path = `${field}[${index}]`;
     const { type, reason, message } = condition;
-    if (types.has(type)) yield fieldDuplicate(`${path}.type`, type);
+    if (types.has(type)) yield fieldDuplicate(path, type);
     types.add(type);
-    yield* validateQualifiedName(type, `${path}.type`);
+    if (type === '') yield fieldRequired(`${path}.type`, 'is required');
+    else yield* validateQualifiedName(type, `${path}.type`);
     yield* validateRequiredEnum(condition.status, ['False', 'True', 'Unknown'], `${path}.status`);
     yield* validateNonNegative(condition.observedGeneration, `${path}.observedGeneration`);
-    if (!condition.lastTransitionTime) yield fieldRequired(`${path}.lastTransitionTime`, 'must be set');
+    if (!condition.lastTransitionTime) yield fieldRequired(`${path}.lastTransitionTime`);
     if (reason === '') yield fieldRequired(`${path}.reason`);
     else if (!new RegExp(`^${conditionReasonPattern}$`).test(reason))
       yield fieldInvalid(`${path}.reason`, reason, conditionReasonMessage);

@@ -2,7 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import type { Recording } from './record.ts';
 import type { Difference } from './replay.ts';
 
-/** Requests that Wherry once answered differently, with the answers of upstream 1.34. Each line is a Recording. */
+/**
+ * Requests that Wherry once answered differently, with the answers of upstream 1.34. Each line is a Recording.
+ * The causes for a missing or duplicate type of a condition were changed to those in the source of 1.37.
+ */
 const file = new URL('../testdata/closed-gaps.jsonl', import.meta.url);
 
 export function readClosedGaps(): Recording[] {

@@ -37,7 +37,7 @@ export const apiSuites: readonly Suite[] = [
     files: 'test/api/schemas/*.test.ts',
     covers: ['apps/apiserver/src/encoding', 'packages/{api,apimachinery}'],
     withoutRoot: true,
-    programs: ['k8s-api', 'k8s-apimachinery', 'k8s-apiextensions-apiserver', 'k8s-client-go', 'kube-apiserver'],
+    programs: ['k8s-modules-0.37.2', 'kube-apiserver'],
   },
   {
     name: 'cost',

@@ -5,7 +5,7 @@ import type { JsonMap, ObjectSchema, Schema } from '@wherry/apimachinery';
 import { ListItemError, toFieldSet } from '@wherry/apimachinery/managed-fields';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { programPath } from '../../harness/programs.ts';
+import { upstreamFiles } from './upstream-files.ts';
 
 /** A type in the schema language of structured-merge-diff. */
 interface UpstreamType {
@@ -26,11 +26,13 @@ type Probe = (value: unknown) => string[];
 
 const upstreamTypes = readUpstreamTypes();
 
-test('server-side apply merges each field by the rule of upstream 1.36', () => {
+test('server-side apply merges each field by the rule of upstream', () => {
   const ours: Record<string, string> = {};
   const theirs: Record<string, string> = {};
   for (const schema of allObjectSchemas()) {
-    for (const { name, type } of upstreamTypeOf(schema)?.map?.fields ?? []) {
+    // The versions of a definition are an atomic list, so no rule applies to the schemas in them.
+    if (schema.id.endsWith('.JSONSchemaProps')) continue;
+    for (const { name, type } of upstreamTypes.get(schema.id)?.map?.fields ?? []) {
       const field = schema.fields[name];
       if (field === undefined) continue;
       const parent: ObjectSchema = { type: 'object', id: '', fields: { field } };
@@ -39,19 +41,15 @@ test('server-side apply merges each field by the rule of upstream 1.36', () => {
       theirs[`${schema.id}.${name}`] = upstreamRule(type);
     }
   }
-  expect(Object.keys(ours).length).toBeGreaterThan(1_500);
+  expect(Object.keys(ours).length).toBeGreaterThan(2_000);
   expect(ours).toEqual(theirs);
 });
 
 function readUpstreamTypes(): Map<string | undefined, UpstreamType> {
-  const source = readFileSync(programPath('k8s-client-go/applyconfigurations/internal/internal.go'), 'utf8');
-  const { types } = parse(source.split('`')[1]!) as { types: UpstreamType[] };
+  const types = upstreamFiles('*/{applyconfigurations,pkg/client/applyconfiguration}/internal/internal.go').flatMap(
+    (file) => (parse(readFileSync(file, 'utf8').split('`')[1]!) as { types: UpstreamType[] }).types,
+  );
   return new Map(types.map((type) => [type.name, type]));
-}
-
-/** Kinds that became stable in 1.37 are compared with their beta versions. */
-function upstreamTypeOf({ id }: ObjectSchema): UpstreamType | undefined {
-  return ['.v1.', '.v1beta2.', '.v1beta1.'].map((to) => upstreamTypes.get(id.replace('.v1.', to))).find(Boolean);
 }
 
 function allObjectSchemas(): ObjectSchema[] {

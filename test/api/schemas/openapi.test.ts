@@ -4,20 +4,25 @@ import { openApiV2 } from '@wherry/api/openapi';
 import { isMap, type JsonMap } from '@wherry/apimachinery';
 import { RestClient } from '@wherry/client';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { protobufSchemas } from '../../../apps/apiserver/src/testing/protobuf-schemas.ts';
 import { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
 import { UpstreamProcess } from '../../harness/control-plane/upstream-process.ts';
 import { programPath } from '../../harness/programs.ts';
 
 type Document = { definitions: Record<string, JsonMap> };
 
+/** The other tests compare required fields, enumerations, and added or removed fields with the current version. */
+const comparedWithModules = /^\S+\.(required|enum): |^\w+\.\w+\.\w+(\.\w+)?: (none -> \{|\{.* -> none$)/;
+
 test('the definitions differ from those of kube-apiserver 1.34 only as listed', async () => {
   const upstream = await fetchUpstreamDefinitions();
   const { definitions } = openApiV2(resources) as Document;
   // Upstream lists DeleteOptions as a kind of every group.
   delete upstream['io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions']?.['x-kubernetes-group-version-kind'];
-  const found = Object.entries(definitions).flatMap(([id, ours]) =>
-    differences(id.split('.').slice(-3).join('.'), ours, upstream[id]),
-  );
+  const found = Object.entries(definitions).flatMap(([id, ours]) => {
+    const lines = differences(id.split('.').slice(-3).join('.'), ours, upstream[id]);
+    return protobufSchemas.has(id) ? lines.filter((line) => !comparedWithModules.test(line)) : lines;
+  });
   const listed = readFileSync(new URL('openapi-differences.txt', import.meta.url), 'utf8').match(/^[^#\n].*/gm)!;
   expect(found.toSorted()).toEqual(listed.toSorted());
 });

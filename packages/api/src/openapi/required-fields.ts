@@ -21,7 +21,6 @@ const nowOptional = new Set([
   'DeploymentCondition.status',
   'DeploymentCondition.type',
   'DeviceClass.spec',
-  'NodeAllocatableResourceClaimStatus.resources',
   'ReplicaSetCondition.status',
   'ReplicaSetCondition.type',
   'ResourceClaim.spec',

@@ -11,7 +11,14 @@ import {
   string,
   type Static,
 } from '@wherry/apimachinery';
-import { FailurePolicyType, MatchPolicyType, OperationType, ReinvocationPolicyType, SideEffectClass } from './enums.ts';
+import {
+  FailurePolicyType,
+  MatchPolicyType,
+  OperationType,
+  ReinvocationPolicyType,
+  ScopeType,
+  SideEffectClass,
+} from './enums.ts';
 import { inlineMessage, renumbered } from './numbering.ts';
 
 export const ServiceReference = object('io.k8s.api.admissionregistration.v1.ServiceReference', {
@@ -62,7 +69,7 @@ export const RuleWithOperations = object('io.k8s.api.admissionregistration.v1.Ru
     list(string, { listType: 'atomic' }),
     'Resources that match, such as pods or pods/log. "*" matches all resources.',
   ),
-  scope: pointer(inRule(4), string, 'Scope of the resources: Cluster, Namespaced or "*" for both (the default).'),
+  scope: pointer(inRule(4), ScopeType, 'Scope of the resources: Cluster, Namespaced or "*" for both (the default).'),
 });
 export type RuleWithOperations = Static<typeof RuleWithOperations>;
 

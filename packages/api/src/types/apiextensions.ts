@@ -21,6 +21,7 @@ import {
   type Static,
   type Typed,
 } from '@wherry/apimachinery';
+import { FieldValueErrorReason } from './enums.ts';
 
 const prefix = 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1';
 
@@ -96,7 +97,7 @@ export const ValidationRule = object(`${prefix}.ValidationRule`, {
   ),
   reason: pointer(
     4,
-    string,
+    FieldValueErrorReason,
     'Reason in the response: FieldValueInvalid (the default), FieldValueForbidden, FieldValueRequired or FieldValueDuplicate.',
   ),
   rule: required(

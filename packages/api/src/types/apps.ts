@@ -202,7 +202,7 @@ export const StatefulSetUpdateStrategy = object('io.k8s.api.apps.v1.StatefulSetU
   type: optional(
     1,
     StatefulSetUpdateStrategyType,
-    'Update strategy: RollingUpdate (the default), or OnDelete to update a pod only when you delete it.',
+    'Update strategy: RollingUpdate (the default), or OnDelete to update a pod only when you delete it. Recreate is refused, because its feature is off.',
   ),
 });
 export type StatefulSetUpdateStrategy = Static<typeof StatefulSetUpdateStrategy>;

@@ -17,14 +17,23 @@ export const MatchPolicyType = oneOf('Equivalent', 'Exact');
 export const OperationType = oneOf('*', 'CONNECT', 'CREATE', 'DELETE', 'UPDATE');
 export const PatchType = oneOf('ApplyConfiguration', 'JSONPatch');
 export const ReinvocationPolicyType = oneOf('IfNeeded', 'Never');
+export const ScopeType = oneOf('*', 'Cluster', 'Namespaced');
 export const SideEffectClass = oneOf('None', 'NoneOnDryRun', 'Some', 'Unknown');
 export const ValidationAction = oneOf('Audit', 'Deny', 'Warn');
+
+// apiextensions
+export const FieldValueErrorReason = oneOf(
+  'FieldValueDuplicate',
+  'FieldValueForbidden',
+  'FieldValueInvalid',
+  'FieldValueRequired',
+);
 
 // apps
 export const DaemonSetUpdateStrategyType = oneOf('OnDelete', 'RollingUpdate');
 export const DeploymentStrategyType = oneOf('Recreate', 'RollingUpdate');
 export const PodManagementPolicyType = oneOf('OrderedReady', 'Parallel');
-export const StatefulSetUpdateStrategyType = oneOf('OnDelete', 'RollingUpdate');
+export const StatefulSetUpdateStrategyType = oneOf('OnDelete', 'Recreate', 'RollingUpdate');
 
 // batch
 export const CompletionMode = oneOf('Indexed', 'NonIndexed');
@@ -64,6 +73,13 @@ export const KeyUsage = oneOf(
 export const AppArmorProfileType = oneOf('Localhost', 'RuntimeDefault', 'Unconfined');
 export const AzureDataDiskCachingMode = oneOf('None', 'ReadOnly', 'ReadWrite');
 export const AzureDataDiskKind = oneOf('Dedicated', 'Managed', 'Shared');
+export const ClaimResourceStatus = oneOf(
+  'ControllerResizeInProgress',
+  'ControllerResizeInfeasible',
+  'NodeResizeInProgress',
+  'NodeResizeInfeasible',
+  'NodeResizePending',
+);
 export const DNSPolicy = oneOf('ClusterFirst', 'ClusterFirstWithHostNet', 'Default', 'None');
 export const GRPCProbeMode = oneOf('Plaintext', 'TLS');
 export const HTTPProtocol = oneOf('HTTP1', 'HTTP2');

@@ -1,4 +1,4 @@
-import { testsIn, withStatus, type Table } from './table.ts';
+import { inert, testsIn, withStatus, type Table } from './table.ts';
 
 const controllers = 'apps/controller-manager/src';
 const scenarios = testsIn(`${controllers}/testing/scenarios.test.ts`);
@@ -58,6 +58,7 @@ const statefulSet: Table = {
     rollingUpdate: { 'maxUnavailable partition': sets('a new template with maxUnavailable 2 and partition 1') },
     type: {
       OnDelete: sets('OnDelete: nothing is replaced'),
+      Recreate: inert('Its feature is off, so validation refuses it.'),
       RollingUpdate: sets('a new template: starts with the highest ordinal'),
     },
   },

@@ -18,6 +18,7 @@ import {
   type Static,
 } from '@wherry/apimachinery';
 import {
+  ClaimResourceStatus,
   PersistentVolumeAccessMode,
   PersistentVolumeClaimModifyVolumeStatus,
   PersistentVolumeClaimPhase,
@@ -100,7 +101,11 @@ export const PersistentVolumeClaimStatus = object('io.k8s.api.core.v1.Persistent
     list(PersistentVolumeAccessMode, { listType: 'atomic' }),
     'Access modes of the bound volume.',
   ),
-  allocatedResourceStatuses: optional(7, map(string, { mapType: 'granular' }), 'Progress of resizing the volume.'),
+  allocatedResourceStatuses: optional(
+    7,
+    map(ClaimResourceStatus, { mapType: 'granular' }),
+    'Progress of resizing the volume.',
+  ),
   allocatedResources: optional(5, map(quantity), 'Capacity that the volume has or is being resized to.'),
   capacity: optional(3, map(quantity), 'Capacity of the bound volume.'),
   conditions: optional(

@@ -208,7 +208,7 @@ export const NodeAllocatableResourceClaimStatus = object('io.k8s.api.core.v1.Nod
     'Resources of the node that the use of the devices costs.',
   ),
   resourceClaimName: required(1, string, 'Name of the ResourceClaim.'),
-  resources: required(
+  resources: optional(
     3,
     map(quantity),
     'Resources of the node that the claim reserves. Upstream has removed it in 1.37.',
@@ -265,7 +265,12 @@ export const PodStatus = object(
     message: optional(3, string, 'Human-readable details about why the pod is in this phase.'),
     nodeAllocatableResourceClaimStatuses: optional(
       21,
-      list(NodeAllocatableResourceClaimStatus, { listType: 'atomic' }),
+      list(NodeAllocatableResourceClaimStatus, {
+        listType: 'map',
+        mapKeys: ['resourceClaimName'],
+        patchStrategy: 'merge',
+        patchMergeKey: 'resourceClaimName',
+      }),
       'ResourceClaims that reserve resources of the node, such as CPU.',
     ),
     nominatedNodeName: optional(

@@ -8,6 +8,7 @@ testExample({
     file: 'src/main/java/com/example/website/WebsiteDeployment.java',
     from: '@Override',
     to: '@Override protected boolean addOwnerReference() { return false; } @Override',
-    failure: 'the Deployment still exists',
+    // The SDK finds the Deployment by its owner, so the status never follows.
+    failure: 'but was: <Status[readyReplicas=0]>',
   },
 });

@@ -33,7 +33,7 @@ test('--exit-on-stdin-close ends the check and the operator at the end of the in
   const operator = ['sh', '-c', `echo $$ > ${file}; exec sleep 1000`];
   const command = start(process.execPath, commandLine(['--patience=5m', '--exit-on-stdin-close'], operator));
   onTestFinished(() => void command.child.kill());
-  const pid = await eventually(() => /^(\d+)\n/.exec(readFileSync(file, 'utf8'))![1]);
+  const pid = await eventually(() => /^(\d+)\n/.exec(readFileSync(file, 'utf8'))![1]!);
   command.child.stdin!.end();
   expect(await command.exited).toBe(1);
   await eventually(() => expect(command.output()).toContain('standard input was closed before the check had ended'));

@@ -224,6 +224,54 @@ test.each([
 });
 
 describe('changes of kubectl 1.37', () => {
+  test('describe shows the policies of a StatefulSet and the thresholds of a probe', async () => {
+    const labels = { app: 'db' };
+    const containers = [{ name: 'db', image: 'db', livenessProbe: { tcpSocket: { port: 80 } } }];
+    const spec = {
+      serviceName: 'peers',
+      persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' },
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: { containers } },
+    };
+    const stdin = JSON.stringify({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'policies' }, spec });
+    await out('create -f -', { stdin });
+    const text = await out('describe sts policies');
+    expect(text).toContain('Service Name:           peers\nPod Management Policy:  OrderedReady\nReplicas:');
+    expect(text).toContain('Claim Retention Policy:\n  WhenDeleted:  Retain\n  WhenScaled:   Delete\nPods Status:');
+    expect(text).toContain('period=10s successThreshold=1 failureThreshold=3');
+  });
+
+  test('run --expose creates the Service after the pod, and not at all if the pod is refused', async () => {
+    const flags = '--image=a --port=80 --expose';
+    expect(await out(`run exposed ${flags}`)).toBe('pod/exposed created\nservice/exposed created\n');
+    const yaml = await out(`run exposed ${flags} --dry-run=client -o yaml`);
+    expect(yaml.match(/^(kind: .*|---)$/gm)).toEqual(['kind: Pod', '---', 'kind: Service']);
+    await err(`run refused ${flags} --annotations=a/b/c=d`);
+    expect(await err('get service refused')).toContain('not found');
+  });
+
+  test('run --rm leaves no pod if its Service is refused, and keeps the Service that has its name', async () => {
+    await out('create service clusterip taken --tcp=80');
+    const line = 'run taken --image=a --port=80 --expose --attach --rm';
+    expect(await err(line)).toContain('services "taken" already exists');
+    expect(await out('get pod/taken service/taken --ignore-not-found -o name')).toBe('service/taken\n');
+  });
+
+  test.for([
+    ['get boats.example.com', 'the server doesn\'t have a resource type "boats" in group "example.com"'],
+    ['run --image=a', 'NAME is required for run'],
+    ['run a --image=a!', 'invalid image name "a!": invalid reference format'],
+    ['run a --image=a --port=http', '--port must be a number'],
+    ['run a --image=a --restart=x', 'invalid restart policy: x, valid values are: Always, OnFailure, Never'],
+    [
+      'run a --image=a --image-pull-policy=x',
+      'invalid image pull policy: x, valid values are: Always, IfNotPresent, Never',
+    ],
+    ['set resources deploy a --limits=x', 'invalid argument syntax x, expected <resource>=<value>'],
+  ] as const)('%s is refused', async ([line, message]) => {
+    expect(await err(line)).toBe(`error: ${message}\n`);
+  });
+
   test('explain --max-depth limits the levels of --recursive', async () => {
     const all = await out('explain service.spec -R');
     expect(await out('explain service.spec -R --max-depth=2')).toBe(all.replaceAll(/^ {6}.*\n/gm, ''));

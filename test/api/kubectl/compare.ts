@@ -12,6 +12,7 @@ import { expect } from 'vitest';
 import { kubectl } from '../../harness/programs.ts';
 import { type Result, run } from '../../harness/run.ts';
 import type { Line, Section } from './lines.ts';
+import { hideChanges, isOlderKubectl } from './older-kubectl.ts';
 import { hideRandomParts, Twin } from './twin.ts';
 
 const sharedFiles = join(import.meta.dirname, 'files');
@@ -27,6 +28,7 @@ export async function compare({ files, lines }: Section): Promise<void> {
   const ourHome = createHome(join(folder, 'b'), files);
   const url = await serveFiles(stack);
   symlinkSync(kubectl, join(folder, 'kubectl'));
+  const isOlder = await isOlderKubectl();
   for (const line of lines) {
     const args = line.args.map((arg) => arg.replace('$FILES', url));
     const optionsFor = (cwd: string, { kubeconfig }: Twin) => {
@@ -42,7 +44,8 @@ export async function compare({ files, lines }: Section): Promise<void> {
     const now = () => new Date(restarts?.sort().at(-1) ?? Date.now());
     const actual = await runWherry(args, optionsFor(ourHome, twin), now);
     const report = describe(line, actual, ourHome, await twin.changes());
-    expect.soft(report, line.text).toBe(describe(line, expected, theirHome, changes));
+    const comparable = (text: string) => (isOlder ? hideChanges(line.text, text) : text);
+    expect.soft(comparable(report), line.text).toBe(comparable(describe(line, expected, theirHome, changes)));
   }
 }
 

@@ -88,8 +88,9 @@ export function findApiResourcesByCategory(
 
 export class UnknownResourceTypeError extends Error {
   constructor(typeName: string) {
-    // kubectl's message contains only the type if the argument also has a version and a group.
-    super(`the server doesn't have a resource type ${JSON.stringify(typeName.split('.', 1)[0])}`);
+    const [name, ...group] = typeName.split('.');
+    const where = group.some(Boolean) ? ` in group ${JSON.stringify(group.join('.'))}` : '';
+    super(`the server doesn't have a resource type ${JSON.stringify(name)}${where}`);
   }
 }
 

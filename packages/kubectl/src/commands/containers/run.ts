@@ -1,9 +1,13 @@
 import { array, bool, CliError, defineCommand, duration, type FlagValues, string } from '@wherry/command-line';
 import { ResultPrinter } from '../../printing/result-printer.ts';
+import { resourcePath } from '../../resources/api-resource.ts';
 import { overrideFlags } from '../../resources/local-patch.ts';
 import { parseDryRun } from '../../resources/write-options.ts';
 import { builtInResource, createFromFlags, createFlags } from '../create/create-from-flags.ts';
 import { parseLabelPairs } from '../../resources/labels.ts';
+
+const pods = builtInResource('', 'Pod', 'pods');
+const services = builtInResource('', 'Service', 'services');
 
 const flags = {
   ...createFlags,
@@ -41,35 +45,25 @@ wherry run -it --rm try --image=busybox --restart=Never -- sh`,
     const { flags: given, args } = invocation;
     const [name, ...command] = args;
     if (!invocation.changed('image')) throw new CliError('required flag(s) "image" not set');
-    const help = `\nSee '${invocation.path} -h' for help and examples`;
-    if (name === undefined) throw new CliError(`NAME is required for run${help}`);
-    if (!/^[\w][\w.\-/:]*[\w]$|^\w(?:@.+)?$|^[^@]+@sha256:[0-9a-f]{64}$/.test(given.image)) {
-      throw new CliError(`Invalid image name ${JSON.stringify(given.image)}: invalid reference format`);
-    }
-    if (given.expose && !given.port) throw new CliError(`--port must be set when exposing a service${help}`);
-    if (!['Always', 'OnFailure', 'Never'].includes(given.restart)) {
-      throw new CliError(`invalid restart policy: ${given.restart}${help}`);
-    }
+    if (name === undefined) throw new CliError('NAME is required for run');
+    checkFlags(given);
     const attached = invocation.changed('attach') ? given.attach : given.stdin;
-    if (given.tty && !given.stdin) throw new CliError('-i/--stdin is required for containers with -t/--tty=true');
     if (given.rm && !attached) throw new CliError('--rm should only be used for attached containers');
     const dryRun = parseDryRun(given['dry-run']);
     const pod = buildPod(name, command, given);
     const out = attached && !given.output ? () => undefined : invocation.out;
     const options = { failureSubject: '', printer: await ResultPrinter.create({ flags: given, out }, dryRun) };
+    const created = await createFromFlags(invocation, pods, name, pod, options);
     if (given.expose) {
-      const services = builtInResource('', 'Service', 'services');
-      await createFromFlags(
-        { ...invocation, flags: { ...given, overrides: '' } },
-        services,
-        name,
-        buildService(name, given),
-        options,
-      );
-      // kubectl prints the separator twice.
-      if (given.output === 'yaml') out('---\n');
+      const withoutOverrides = { ...invocation, flags: { ...given, overrides: '' } };
+      try {
+        await createFromFlags(withoutOverrides, services, name, buildService(name, given), options);
+      } catch (error) {
+        const path = resourcePath(pods, created.metadata.namespace, created.metadata.name);
+        if (given.rm && dryRun === 'none') await invocation.session.request({ method: 'DELETE', path });
+        throw error;
+      }
     }
-    const created = await createFromFlags(invocation, builtInResource('', 'Pod', 'pods'), name, pod, options);
     if (!attached || given['dry-run'] !== 'none') return;
     const { runAttached } = await import('./run-attached.ts');
     await runAttached(invocation, created, {
@@ -84,6 +78,21 @@ wherry run -it --rm try --image=busybox --restart=Never -- sh`,
 });
 
 type PodFlags = FlagValues<typeof flags>;
+
+function checkFlags({ image, restart, 'image-pull-policy': pullPolicy, port, expose, stdin, tty }: PodFlags): void {
+  checkChoice('restart policy', restart, ['Always', 'OnFailure', 'Never']);
+  if (pullPolicy) checkChoice('image pull policy', pullPolicy, ['Always', 'IfNotPresent', 'Never']);
+  if (!/^[\w][\w.\-/:]*[\w]$|^\w(?:@.+)?$|^[^@]+@sha256:[0-9a-f]{64}$/.test(image)) {
+    throw new CliError(`invalid image name ${JSON.stringify(image)}: invalid reference format`);
+  }
+  if (tty && !stdin) throw new CliError('-i/--stdin is required for containers with -t/--tty=true');
+  if (expose && !port) throw new CliError('--port must be set when exposing a service');
+  if (!Number.isInteger(Number(port))) throw new CliError('--port must be a number');
+}
+
+function checkChoice(subject: string, value: string, valid: readonly string[]): void {
+  if (!valid.includes(value)) throw new CliError(`invalid ${subject}: ${value}, valid values are: ${valid.join(', ')}`);
+}
 
 function buildService(name: string, given: PodFlags): Record<string, unknown> {
   const labels = given.labels ? parseLabelPairs(given.labels.split(',')).set : undefined;
@@ -104,8 +113,7 @@ function buildPod(name: string, command: readonly string[], given: PodFlags): Re
     return { name: pair.slice(0, equals), value: pair.slice(equals + 1) };
   });
   const port = Number(given.port);
-  if (given.port && !(Number.isInteger(port) && port > 0 && port < 65536))
-    throw new CliError(`invalid port: ${given.port}`);
+  if (given.port && (port < 1 || port > 65_535)) throw new CliError(`invalid port: ${given.port}`);
   const commandField = given.command ? 'command' : 'args';
   return {
     metadata: { ...(annotations ? { annotations } : {}), labels },

@@ -42,7 +42,7 @@ wherry create quota small --hard=cpu=1,memory=1Gi,pods=2`,
       name,
       {
         spec: {
-          ...(flags.hard ? { hard: readResourceList(flags.hard) } : {}),
+          ...(flags.hard ? { hard: readResourceList(flags.hard, 'Invalid argument syntax') } : {}),
           ...(flags.scopes ? { scopes: flags.scopes.split(',') } : {}),
         },
         status: {},
@@ -52,13 +52,13 @@ wherry create quota small --hard=cpu=1,memory=1Gi,pods=2`,
   },
 });
 
-/** Parses quantities such as `cpu=1,memory=2Gi`. */
-export function readResourceList(text: string): Record<string, string> {
+/** Parses quantities such as `cpu=1,memory=2Gi`. kubectl's commands spell the error differently. */
+export function readResourceList(text: string, syntaxError = 'invalid argument syntax'): Record<string, string> {
   const list: Record<string, string> = {};
   for (const pair of text.split(',')) {
     const [resource, quantity, ...rest] = pair.split('=');
     if (!resource || quantity === undefined || rest.length > 0) {
-      throw new CliError(`Invalid argument syntax ${pair}, expected <resource>=<value>`);
+      throw new CliError(`${syntaxError} ${pair}, expected <resource>=<value>`);
     }
     try {
       list[resource] = formatQuantity(parseQuantity(quantity));

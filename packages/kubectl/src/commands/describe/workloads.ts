@@ -113,11 +113,19 @@ export function describeStatefulSet(writer: DescriptionWriter, object: Unstructu
   writer.line(0, `Selector:\t${formatLabelSelector(spec.selector)}`);
   writeLabels(writer, 'Labels', metadata.labels);
   writeAnnotations(writer, 'Annotations', metadata.annotations);
+  if (spec.serviceName) writer.line(0, `Service Name:\t${spec.serviceName}`);
+  if (spec.podManagementPolicy) writer.line(0, `Pod Management Policy:\t${spec.podManagementPolicy}`);
   writer.line(0, `Replicas:\t${spec.replicas ?? 1} desired | ${status?.replicas ?? 0} total`);
   writer.line(0, `Update Strategy:\t${spec.updateStrategy?.type ?? ''}`);
   const rolling = spec.updateStrategy?.rollingUpdate;
   if (rolling?.partition !== undefined) writer.line(1, `Partition:\t${rolling.partition}`);
   if (rolling?.maxUnavailable !== undefined) writer.line(1, `MaxUnavailable:\t${rolling.maxUnavailable}`);
+  const retention = spec.persistentVolumeClaimRetentionPolicy;
+  if (retention !== undefined) {
+    writer.line(0, 'Persistent Volume Claim Retention Policy:');
+    writer.line(1, `WhenDeleted:\t${retention.whenDeleted ?? ''}`);
+    writer.line(1, `WhenScaled:\t${retention.whenScaled ?? ''}`);
+  }
   writer.line(0, `Pods Status:\t${formatPodPhases(object, pods)}`);
   writePodTemplate(writer, spec.template);
   writeVolumeClaims(writer, spec.volumeClaimTemplates ?? []);

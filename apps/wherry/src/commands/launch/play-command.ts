@@ -17,6 +17,7 @@ import {
 } from '@wherry/command-line';
 import { describeAccess } from './describe-access.ts';
 import { openBrowser, startDashboard } from './start-dashboard.ts';
+import { abortOnClose, exitOnStdinCloseFlag } from './stdin-close.ts';
 
 const maxNodes = 5_000;
 
@@ -40,6 +41,7 @@ const flags = {
   json: bool(
     'When the cluster is ready, print one line of JSON with "kubeconfig", "server" and "dashboard". Opens no browser.',
   ),
+  'exit-on-stdin-close': exitOnStdinCloseFlag,
 };
 
 interface RunningCluster {
@@ -66,7 +68,7 @@ wherry play
 wherry play --data-dir=./cluster -f ./manifests
 
 # Start a cluster for a test in any language
-wherry play --json --nodes=10`,
+wherry play --json --exit-on-stdin-close --nodes=10`,
   flags,
   run: async (invocation) => {
     const { flags: given, io, out } = invocation;
@@ -88,8 +90,9 @@ wherry play --json --nodes=10`,
       const ready = { kubeconfig: cluster.kubeconfig, server: cluster.config.servers[0], dashboard: dashboard.address };
       out(given.json ? `${JSON.stringify(ready)}\n` : readyText(given.nodes, cluster, dashboard.address));
       if (!given.json && !given['no-browser']) openBrowser(dashboard.address, io.env);
+      if (given['exit-on-stdin-close']) abortOnClose(io.stdin, stop);
       await Promise.race([dashboard.ended, cluster.ended]);
-      if (!io.signal.aborted) throw new CliError('the cluster has stopped unexpectedly');
+      if (!signal.aborted) throw new CliError('the cluster has stopped unexpectedly');
     } finally {
       stop.abort();
       await cluster.ended;

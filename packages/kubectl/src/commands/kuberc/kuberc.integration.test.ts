@@ -140,3 +140,9 @@ test('a kuberc of v1 is read like one of v1beta1', async () => {
   expect(await run('stock')).toMatchObject({ out: 'true shop', err: '' });
   expect((await run('kuberc view')).out).toContain('credentialPluginPolicy: DenyAll');
 });
+
+test('kuberc set accepts an empty file, on which kubectl 1.37.2 fails', async () => {
+  const path = write('.kube/kuberc', '');
+  await run('kuberc set --section=credentialplugin --policy=DenyAll');
+  expect(readFileSync(path, 'utf8')).toContain('credentialPluginPolicy: DenyAll');
+});

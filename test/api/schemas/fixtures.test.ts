@@ -25,7 +25,7 @@ describe.for(kinds)('the fixture of $group $version $kind', ({ group, version, k
   const object = JSON.parse(read('json').toString()) as object;
 
   test('is decoded from JSON, YAML and protobuf without a change', async () => {
-    const expected = { object: withoutNullTimes(object), errors: [], strict: [] };
+    const expected = { object: withKnownDifferences(object), errors: [], strict: [] };
     expect(decode(schema, parseJsonBody(read('json'), true).value)).toEqual(expected);
     expect(decode(schema, (await parseYamlBody(read('yaml'))).value)).toEqual(expected);
     expect(decode(schema, decodeProtobufBody(read('pb')))).toEqual(expected);
@@ -40,9 +40,12 @@ describe.for(kinds)('the fixture of $group $version $kind', ({ group, version, k
   });
 });
 
-/** The fixture of a PodDisruptionBudget has an evicted pod whose time is null. Decoding removes such an entry. */
-function withoutNullTimes(object: object): unknown {
-  return JSON.parse(JSON.stringify(object).replace('"disruptedPods":{"disruptedPodsKey":null},', ''));
+/** packages/api/README.md has the reasons for these two differences. */
+function withKnownDifferences(object: object): unknown {
+  const text = JSON.stringify(object)
+    .replace('"disruptedPods":{"disruptedPodsKey":null},', '')
+    .replace('"nodeAllocatableResourceClaimStatuses":[{', '$&"resources":{},');
+  return JSON.parse(text);
 }
 
 /** The bytes cannot be compared, because Go also writes zero values. */

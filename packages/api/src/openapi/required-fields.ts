@@ -21,6 +21,7 @@ const nowOptional = new Set([
   'DeploymentCondition.status',
   'DeploymentCondition.type',
   'DeviceClass.spec',
+  'NodeAllocatableResourceClaimStatus.resources',
   'ReplicaSetCondition.status',
   'ReplicaSetCondition.type',
   'ResourceClaim.spec',

@@ -135,18 +135,6 @@ test('a node user without a node name is rejected', async () => {
   );
 });
 
-test('a kubelet can update a pod in which an older version stored empty resources of a claim', async () => {
-  const pod = (resources?: Record<string, string>): Pod => ({
-    metadata: { name: 'x' },
-    spec: { nodeName: 'n1', containers: [] },
-    status: { nodeAllocatableResourceClaimStatuses: [{ resourceClaimName: 'a', resources }] },
-  });
-  const ask = (old: Pod) =>
-    refusalOf('n1', pods as Resource, { operation: 'UPDATE', subresource: 'status', old, object: pod() });
-  expect(await ask(pod({}))).toBeUndefined();
-  expect(await ask(pod({ cpu: '1' }))).toContain('cannot update node allocatable');
-});
-
 test.for([
   ['extendedResourceClaimStatus', (resourceClaimName: string) => ({ resourceClaimName, requestMappings: [] })],
   ['nodeAllocatableResourceClaimStatuses', (resourceClaimName: string) => [{ resourceClaimName }]],

@@ -141,10 +141,8 @@ function admitPodStatus({ operation, node, refuse, ...request }: NodeRequest): v
     refuse(`node ${quote(node)} cannot update resource claim statues`);
   if (!deepEqual(old.status?.extendedResourceClaimStatus, pod.status?.extendedResourceClaimStatus))
     refuse(`node ${quote(node)} cannot update extended resource claim status`);
-  // Only a scheduler writes this field. Upstream has no such rule. Older versions stored empty resources in it.
-  const allocatableClaims = ({ status }: Pod) =>
-    status?.nodeAllocatableResourceClaimStatuses?.map((claim) => ({ ...claim, resources: claim.resources ?? {} })) ??
-    [];
+  // Only a scheduler writes this field. Upstream has no such rule.
+  const allocatableClaims = ({ status }: Pod) => status?.nodeAllocatableResourceClaimStatuses ?? [];
   if (!deepEqual(allocatableClaims(old), allocatableClaims(pod)))
     refuse(`node ${quote(node)} cannot update node allocatable resource claim statuses`);
 }

@@ -208,7 +208,7 @@ export const NodeAllocatableResourceClaimStatus = object('io.k8s.api.core.v1.Nod
     'Resources of the node that the use of the devices costs.',
   ),
   resourceClaimName: required(1, string, 'Name of the ResourceClaim.'),
-  resources: optional(
+  resources: required(
     3,
     map(quantity),
     'Resources of the node that the claim reserves. Upstream has removed it in 1.37.',

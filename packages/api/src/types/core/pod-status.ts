@@ -265,7 +265,12 @@ export const PodStatus = object(
     message: optional(3, string, 'Human-readable details about why the pod is in this phase.'),
     nodeAllocatableResourceClaimStatuses: optional(
       21,
-      list(NodeAllocatableResourceClaimStatus, { listType: 'atomic' }),
+      list(NodeAllocatableResourceClaimStatus, {
+        listType: 'map',
+        mapKeys: ['resourceClaimName'],
+        patchStrategy: 'merge',
+        patchMergeKey: 'resourceClaimName',
+      }),
       'ResourceClaims that reserve resources of the node, such as CPU.',
     ),
     nominatedNodeName: optional(

@@ -40,7 +40,8 @@ test('OpenAPI requires the same fields as upstream', () => {
 
 test('each field has the patch strategy, the list type and the keys of upstream', () => {
   for (const { path, name, definition, upstream } of fields) {
-    const ours = (extension: string) => String(definition.properties[name]![`x-kubernetes-${extension}`] ?? '');
+    const ours = (extension: string) =>
+      String((definition.properties[name]![`x-kubernetes-${extension}`] ?? '') as string | string[]);
     const marked = (key: string) =>
       upstream.markers
         .filter((one) => one.startsWith(key))

@@ -50,6 +50,7 @@ export function registryFromOptions(
     storage: options.storage,
     isSimulatedAddress: options.isSimulatedAddress,
     rejectsOutdatedManagers: options.rejectsOutdatedManagers,
+    minRequestTimeoutSeconds: options.minRequestTimeoutSeconds,
     capacity: options.capacity,
     history: { retentionMs: options.compactionRetentionMs, recentMs: options.compactionIntervalMs || Infinity },
     serviceIps,
@@ -95,6 +96,7 @@ interface RegistryOptions {
   tracing: ApiserverTracing | undefined;
   isSimulatedAddress: ApiserverOptions['isSimulatedAddress'];
   rejectsOutdatedManagers: boolean | undefined;
+  minRequestTimeoutSeconds: number | undefined;
   log: Logger;
   /** Called when the watch caches lose their connection to the store. They reconnect by themselves. */
   onError(error: unknown): void;
@@ -155,6 +157,7 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
     tracing: options.tracing,
     isSimulatedAddress: isSimulatedAddress && ((address) => isSimulatedAddress(address, list)),
     rejectsOutdatedManagers: options.rejectsOutdatedManagers,
+    minRequestTimeoutSeconds: options.minRequestTimeoutSeconds,
     authenticator,
     ...authorization,
     log: options.log,

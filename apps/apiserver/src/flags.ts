@@ -82,6 +82,11 @@ export const apiserverFlags = {
     defaults.maxMutatingRequestsInFlight,
   ),
   requestTimeout: durationFlag('Time after which a request is aborted; watches are exempt', 60_000),
+  minRequestTimeout: integerFlag(
+    'Minimum number of seconds that a watch without a timeout stays open; the maximum is twice as long',
+    1_800,
+    { min: 1, max: 86_400 },
+  ),
   eventTtl: durationFlag('Time to keep Events', defaults.eventTtlSeconds * 1_000),
   etcdCompactionInterval: durationFlag(
     'Interval between compactions, which delete old revisions from the store; 0 disables compaction',

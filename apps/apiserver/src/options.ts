@@ -82,6 +82,8 @@ export interface ApiserverOptions {
    */
   enablePriorityAndFairness: boolean;
   requestTimeoutMs: number;
+  /** A watch without a timeout of its own ends after one to two times this time. By default 1800. */
+  minRequestTimeoutSeconds?: number | undefined;
   eventTtlSeconds: number;
   /**
    * Interval between compactions, which delete old revisions from the store; 0 disables them. It is also the lifetime

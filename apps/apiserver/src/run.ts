@@ -99,6 +99,7 @@ async function optionsFromFlags(flags: ApiserverContext['flags']) {
     maxMutatingRequestsInFlight: flags.maxMutatingRequestsInflight,
     enablePriorityAndFairness: flags.enablePriorityAndFairness,
     requestTimeoutMs: flags.requestTimeout,
+    minRequestTimeoutSeconds: flags.minRequestTimeout,
     eventTtlSeconds: flags.eventTtl / 1_000,
     compactionIntervalMs: flags.etcdCompactionInterval,
     compactionRetentionMs: flags.etcdCompactionRetention,

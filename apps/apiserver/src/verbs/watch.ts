@@ -44,7 +44,7 @@ export async function watch(context: RequestContext, registry: ServerRegistry, s
   const plainView = await selectReadView(context, served, 'watch');
   const view = registry.tracing?.watchView(plainView, context) ?? plainView;
   const selection = parseSelection(context, served);
-  const options = optionsOf(context);
+  const options = optionsOf(context, registry.minRequestTimeoutSeconds);
   const { hub } = registry;
   if (!hub.reachable) {
     throw statusError(503, 'ServiceUnavailable', 'the store has no leader', { retryAfterSeconds: 1 });
@@ -296,12 +296,12 @@ function both({ key, matches }: Selection): (entry: Entry) => boolean {
   return (entry) => entry.key === key && (matches?.(entry) ?? true);
 }
 
-function optionsOf(context: RequestContext): WatchOptions {
+function optionsOf(context: RequestContext, minSeconds = defaultTimeoutSeconds): WatchOptions {
   const { query } = context;
   checkWatchOptions(query);
   const wanted = Math.min(Math.max(0, integerParameter(query, 'timeoutSeconds') ?? 0), maxTimeoutSeconds);
   // Random, so that clients do not reconnect all at once.
-  const timeoutSeconds = wanted || defaultTimeoutSeconds * (1 + Math.random());
+  const timeoutSeconds = wanted || minSeconds * (1 + Math.random());
   return {
     revision: requestedRevision(context),
     bookmarks: booleanParameter(query, 'allowWatchBookmarks') ?? false,

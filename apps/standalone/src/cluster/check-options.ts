@@ -54,6 +54,7 @@ const apiserverRules: Record<keyof ApiserverOptions, Rule> = {
   metrics: 'object',
   now: 'function',
   openBackend: 'function',
+  minRequestTimeoutSeconds: 'number',
   permitPortSharing: 'boolean',
   openSimulated: 'function',
   proxyClient: 'object',

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { ApiserverOptions } from '@wherry/apiserver';
 import { admissionPluginNames } from '@wherry/apiserver/admission-plugins';
 import { runApiserver } from '@wherry/apiserver/run';
+import { retry } from '@wherry/basics';
 import type { DaemonContext } from '@wherry/daemon';
 import { writePublicFile, writeSecretFile } from '@wherry/pki';
 import { createCredentials, type ClusterCredentials } from '../credentials.ts';
@@ -13,6 +14,8 @@ import { readStoreSettings } from './etcd.ts';
 import type { envtestFlags } from './flags.ts';
 
 type Context = DaemonContext<typeof envtestFlags>;
+
+const etcdTimeoutMs = 60_000;
 
 /** Runs the apiserver with the flags of envtest, and the components that the environment selects. */
 export async function runControlPlane(context: Context, env: NodeJS.ProcessEnv): Promise<void> {
@@ -90,10 +93,14 @@ function selectComponents(env: NodeJS.ProcessEnv): ClusterOptions {
 }
 
 /** Selects the embedded store in the data directory of the stand-in for etcd. A real etcd is used as it is. */
-async function storeFlags({ flags }: Context) {
+async function storeFlags({ flags, log, signal }: Context) {
   const [url] = flags.etcdServers;
   if (url === undefined) throw new Error('--etcd-servers is required');
-  const settings = await readStoreSettings(url);
+  // fabric8's kube-api-test starts both programs at once.
+  const settings = await readStoreSettings(url).catch(() => {
+    log.info({ url }, 'waiting for etcd');
+    return retry(() => readStoreSettings(url), { timeoutMs: etcdTimeoutMs, signal });
+  });
   return settings && { etcdServers: [], dataDir: settings.dataDir, etcdUnsafeNoFsync: settings.unsafeNoFsync };
 }
 

@@ -1,11 +1,11 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { createServer as createHttpsServer } from 'node:https';
 import { connect, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { json } from 'node:stream/consumers';
+import { json, text } from 'node:stream/consumers';
 import { configMaps, deployments, namespaces, nodes, persistentVolumeClaims, pods, serviceAccounts } from '@wherry/api';
 import { retry, runProgram } from '@wherry/basics';
 import { customResource, RestClient } from '@wherry/client';
@@ -71,7 +71,7 @@ async function prepare() {
     'sa-signer.key': signer.key,
     'client-cert-auth-ca.crt': clientCa.cert,
   };
-  for (const [name, text] of Object.entries(files)) await writeFile(join(dir, name), text);
+  for (const [name, pem] of Object.entries(files)) await writeFile(join(dir, name), pem);
   const [etcdUrl, url] = [`http://127.0.0.1:${etcdPort}`, `https://127.0.0.1:${port}`];
   const etcdFlags = [
     `--advertise-client-urls=${etcdUrl}`,
@@ -230,6 +230,20 @@ test('WHERRY_ENVTEST_CONTROLLERS=all runs a Deployment on simulated nodes', asyn
   expect(await client.request({ method: 'GET', path: '/apis/metrics.k8s.io/v1beta1/nodes' })).toMatchObject({
     kind: 'NodeMetricsList',
   });
+});
+
+test("the programs work as fabric8's kube-api-test starts them", async () => {
+  const { dir, etcdUrl, flags, config } = await prepare();
+  const apiserver = start(join(assets, 'kube-apiserver'), [...flags, '--min-request-timeout', '1']);
+  await eventually('the apiserver has tried etcd', () => /waiting for etcd|does not respond/.test(apiserver.log()));
+  expect(apiserver.log()).not.toContain('does not respond');
+  start(join(assets, 'etcd'), ['-data-dir', join(dir, 'etcd'), '-wal-dir', dir, '--listen-client-urls', etcdUrl]);
+  await using client = new RestClient(config);
+  await eventually(() => client.resource(namespaces).get('default'));
+  expect(await readdir(join(dir, 'etcd'))).not.toEqual([]);
+  // Without the flag, this watch would last half an hour.
+  const { body } = await client.stream({ method: 'GET', path: '/api/v1/namespaces', query: { watch: 'true' } });
+  expect(await text(body)).toContain('"ADDED"');
 });
 
 test('an unknown value of WHERRY_ENVTEST_CONTROLLERS ends the apiserver', async () => {

@@ -30,7 +30,9 @@ All other flags of etcd are ignored.
 export function runEtcd(args: readonly string[]): void {
   if (args.includes('--help') || args.includes('-h')) return void process.stdout.write(help);
   const options = { 'data-dir': { type: 'string' }, 'listen-client-urls': { type: 'string' } } as const;
-  const { values } = parseArgs({ args: [...args], options, strict: false });
+  // etcd also accepts its flags with one dash.
+  const withTwoDashes = args.map((arg) => arg.replace(/^-(?=[a-z])/, '--'));
+  const { values } = parseArgs({ args: withTwoDashes, options, strict: false });
   const settings: StoreSettings = {
     dataDir: resolve(String(values['data-dir'] ?? 'default.etcd')),
     unsafeNoFsync: values['unsafe-no-fsync'] === true || values['unsafe-no-fsync'] === 'true',

@@ -19,7 +19,7 @@ import { CacheHub } from './cache/hub.ts';
 import { WatchCache, type CacheIndex } from './cache/watch-cache.ts';
 import { RevisionTimestamps, type RevisionTimestampsOptions } from './cache/revision-timestamps/revision-timestamps.ts';
 import { definitionRules } from './schemas/definition/rules.ts';
-import { completeAuthenticationOptions, type ApiserverOptions } from './options.ts';
+import { completeAuthenticationOptions, defaults, type ApiserverOptions } from './options.ts';
 import { EventLeases } from './registry/event-leases.ts';
 import type { Conversion } from './registry/served.ts';
 import { ServedResources } from './registry/served-resources.ts';
@@ -50,7 +50,7 @@ export function registryFromOptions(
     storage: options.storage,
     isSimulatedAddress: options.isSimulatedAddress,
     rejectsOutdatedManagers: options.rejectsOutdatedManagers,
-    minRequestTimeoutSeconds: options.minRequestTimeoutSeconds,
+    minRequestTimeoutSeconds: options.minRequestTimeoutSeconds ?? defaults.minRequestTimeoutSeconds,
     capacity: options.capacity,
     history: { retentionMs: options.compactionRetentionMs, recentMs: options.compactionIntervalMs || Infinity },
     serviceIps,
@@ -96,7 +96,7 @@ interface RegistryOptions {
   tracing: ApiserverTracing | undefined;
   isSimulatedAddress: ApiserverOptions['isSimulatedAddress'];
   rejectsOutdatedManagers: boolean | undefined;
-  minRequestTimeoutSeconds: number | undefined;
+  minRequestTimeoutSeconds: number;
   log: Logger;
   /** Called when the watch caches lose their connection to the store. They reconnect by themselves. */
   onError(error: unknown): void;

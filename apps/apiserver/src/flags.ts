@@ -84,7 +84,7 @@ export const apiserverFlags = {
   requestTimeout: durationFlag('Time after which a request is aborted; watches are exempt', 60_000),
   minRequestTimeout: integerFlag(
     'Minimum number of seconds that a watch without a timeout stays open; the maximum is twice as long',
-    1_800,
+    defaults.minRequestTimeoutSeconds,
     { min: 1, max: 86_400 },
   ),
   eventTtl: durationFlag('Time to keep Events', defaults.eventTtlSeconds * 1_000),

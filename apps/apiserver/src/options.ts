@@ -82,7 +82,7 @@ export interface ApiserverOptions {
    */
   enablePriorityAndFairness: boolean;
   requestTimeoutMs: number;
-  /** A watch without a timeout of its own ends after one to two times this time. By default 1800. */
+  /** The minimum duration of a watch that has no timeout of its own. The maximum is twice as long. */
   minRequestTimeoutSeconds?: number | undefined;
   eventTtlSeconds: number;
   /**
@@ -127,6 +127,7 @@ export const defaults = {
   maxMutatingRequestsInFlight: 200,
   enablePriorityAndFairness: true,
   requestTimeoutMs: 60_000,
+  minRequestTimeoutSeconds: 1_800,
   eventTtlSeconds: 3_600,
   compactionIntervalMs: 300_000,
   compactionRetentionMs: 3_600_000,

@@ -24,7 +24,7 @@ export interface Registry {
   /** Undefined unless the cluster is simulated. */
   readonly isSimulatedAddress?: ((address: string) => boolean) | undefined;
   readonly rejectsOutdatedManagers?: boolean | undefined;
-  readonly minRequestTimeoutSeconds?: number | undefined;
+  readonly minRequestTimeoutSeconds: number;
   readonly log: Logger;
   /** Returns the current time, for timestamps. */
   readonly now: () => Date;

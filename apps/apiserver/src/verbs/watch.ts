@@ -29,7 +29,6 @@ const maxBufferedBytes = 8 * 1024 * 1024;
 /** Time between the last bookmark and the timeout. As in upstream, clients can continue from this bookmark. */
 const lastBookmarkMs = 2_000;
 const stepEntries = 16;
-const defaultTimeoutSeconds = 1_800;
 const maxTimeoutSeconds = 24 * 3_600;
 
 interface WatchOptions {
@@ -296,7 +295,7 @@ function both({ key, matches }: Selection): (entry: Entry) => boolean {
   return (entry) => entry.key === key && (matches?.(entry) ?? true);
 }
 
-function optionsOf(context: RequestContext, minSeconds = defaultTimeoutSeconds): WatchOptions {
+function optionsOf(context: RequestContext, minSeconds: number): WatchOptions {
   const { query } = context;
   checkWatchOptions(query);
   const wanted = Math.min(Math.max(0, integerParameter(query, 'timeoutSeconds') ?? 0), maxTimeoutSeconds);

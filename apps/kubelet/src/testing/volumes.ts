@@ -8,7 +8,7 @@ import { volumeFilesBudget, type FileVolumeType, createVolumeFiles } from '../vo
 import { VolumeManager } from '../volumes/volume-manager.ts';
 import type { VolumeObjects } from '../volumes/volume-plugin.ts';
 
-const context = { podIps: [], hostIps: [], nodeName: 'n', allocatable: {} };
+export const context = { podIps: [], hostIps: [], nodeName: 'n', allocatable: {} };
 
 /** Returns the files of a volume whose content comes from API objects, without writing them. */
 export function volumeFiles(

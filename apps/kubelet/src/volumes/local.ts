@@ -69,7 +69,8 @@ export class LocalPlugin implements VolumePlugin<LocalSource> {
       return dir;
     }
     if (!found.isDirectory()) throw new VolumeError(`path "${path}" is not a directory or a block device`);
-    await setGroupOnce(path, dir, request, this.#log);
+    // For pods that an older kubelet started, `dir` itself is the marker.
+    if (!existsSync(dir)) await setGroupOnce(path, `${dir}.group`, request, this.#log);
     await records.write(claimed, path);
     return path;
   }

@@ -17,6 +17,7 @@ import { expandVariables, findMissingVariables, processBudget } from '../env/exp
 import type { FieldContext } from '../env/field-ref.ts';
 import type { ContainerDevice, ContainerMount } from '../runtime/container-config.ts';
 import type { SizeBudget } from '../size-budget.ts';
+import { linkClaimedVolume } from './claim-links.ts';
 import { configMapPlugin } from './config-map.ts';
 import { mountsBelow, unmount } from './disk/mounts.ts';
 import { PodPaths } from './disk/pod-paths.ts';
@@ -189,13 +190,10 @@ export class VolumeManager {
     if (claimed !== undefined) checkVolumeMode(inputs.pod, volume.name, isBlock);
     const source = plugin.sourceOf(volume, claimed);
     const dir = this.dirs(inputs.pod).volume(plugin.name, volume.name);
-    return {
-      path: await plugin.setUp(source, { ...inputs, volume, claimed, dir, records: this.#records }),
-      plugin,
-      claimed,
-      isBlock,
-      isUntypedHostPath: isUntypedHostPath(volume, claimed),
-    };
+    const path = await plugin.setUp(source, { ...inputs, volume, claimed, dir, records: this.#records });
+    if (claimed !== undefined && !isBlock && (plugin === this.#local || plugin === this.#nfs))
+      await linkClaimedVolume(this.dirs(inputs.pod), claimed.metadata.name, path);
+    return { path, plugin, claimed, isBlock, isUntypedHostPath: isUntypedHostPath(volume, claimed) };
   }
 
   /** Reports whether containers must not write to a volume, whatever their mounts specify. */

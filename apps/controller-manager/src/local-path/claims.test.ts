@@ -1,6 +1,6 @@
-import type { PersistentVolumeClaim, StorageClass } from '@wherry/api';
+import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { reconcileClaim, type VolumeProvisioningView } from './reconcile.ts';
+import { reconcileClaim, reconcileVolume, type VolumeProvisioningView } from './reconcile.ts';
 
 function provision(
   spec: PersistentVolumeClaim['spec'],
@@ -22,6 +22,17 @@ test('a volume has the directory and the reclaim policy of its class', () => {
   });
 });
 
+test('a class can ask for volumes of the type local, whose directories are removed too', () => {
+  const metadata = { name: 'local', annotations: { defaultVolumeType: 'local' } };
+  const volume = provision({}, { metadata, reclaimPolicy: 'Delete' }).create?.[0]?.object as PersistentVolume;
+  const path = '/var/lib/wherry/local-path/pvc-1';
+  expect([volume.spec.local, volume.spec.hostPath]).toEqual([{ path }, undefined]);
+  const node = { metadata: { name: 'n1' }, spec: {} };
+  expect(reconcileVolume({ volume: { ...volume, status: { phase: 'Released' } }, node, users: [] })).toMatchObject({
+    patch: [{ patch: { metadata: { annotations: { 'remove.local-path.wherry.io/pvc-1': path } } } }],
+  });
+});
+
 test('a claim that a new directory cannot satisfy gets an event and no volume', () => {
   const source = { kind: 'PersistentVolumeClaim', name: 'original' };
   const refusals = [
@@ -31,6 +42,7 @@ test('a claim that a new directory cannot satisfy gets an event and no volume', 
     [provision({ selector: { matchLabels: { disk: 'ssd' } } }), 'claims with a selector are not supported'],
     [provision({ accessModes: ['ReadWriteMany'] }), 'only the access modes'],
     [provision({}, { parameters: { enforceSize: 'yes' } }), 'enforceSize must be "true" or "false", not "yes"'],
+    [provision({}, { metadata: { name: 'c', annotations: { defaultVolumeType: 'nfs' } } }), '"hostPath" or "local"'],
     [provision({}, { volumeBindingMode: 'Immediate' }, { node: undefined }), 'must be WaitForFirstConsumer'],
   ] as const;
   for (const [plan, message] of refusals)

@@ -40,6 +40,11 @@ export function reconcileClaim({ claim, storageClass, node }: VolumeProvisioning
   const nodePath = storageClass.parameters?.['nodePath'] ?? defaultNodePath;
   const problem = folderProblem(claim) ?? problemOf(claim, nodePath, node) ?? enforceSizeProblem(storageClass);
   if (problem !== undefined) return refuseClaim(claim, storageClass, problem);
+  // The annotation is that of Rancher's provisioner. Velero skips the data of hostPath volumes.
+  const type = storageClass.metadata.annotations?.['defaultVolumeType'] ?? 'hostPath';
+  if (type !== 'hostPath' && type !== 'local')
+    return refuseClaim(claim, storageClass, 'the annotation defaultVolumeType must be "hostPath" or "local"');
+  const path = join(nodePath, volumeNameOf(claim));
   const nodeName = node?.metadata.name ?? '';
   return createVolume(claim, storageClass, {
     annotations: {
@@ -47,7 +52,7 @@ export function reconcileClaim({ claim, storageClass, node }: VolumeProvisioning
       ...(classEnforcesSize(storageClass) && { [enforceSizeAnnotation]: 'true' }),
     },
     spec: {
-      hostPath: { path: join(nodePath, volumeNameOf(claim)), type: 'DirectoryOrCreate' },
+      ...(type === 'local' ? { local: { path } } : { hostPath: { path, type: 'DirectoryOrCreate' } }),
       nodeAffinity: node && localPathAffinity(node),
     },
   });
@@ -92,6 +97,6 @@ export function reconcileVolume({ volume, node, users }: LocalVolumeView): Plan 
   if (keeps || node === undefined) return { update, delete: remove };
   const key = `${localPath.removalAnnotationPrefix}${name}`;
   const asked = node.metadata.annotations?.[key];
-  if (asked === undefined) return { patch: [annotate(node, key, spec.hostPath?.path ?? '')] };
+  if (asked === undefined) return { patch: [annotate(node, key, (spec.hostPath ?? spec.local)?.path ?? '')] };
   return asked === '' ? { patch: [annotate(node, key, null)], update, delete: remove } : {};
 }

@@ -1,4 +1,4 @@
-import { glob, mkdir, mkdtempDisposable, readFile, realpath, writeFile } from 'node:fs/promises';
+import { glob, mkdir, mkdtempDisposable, readFile, realpath, rmdir, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { PersistentVolume } from '@wherry/api';
@@ -37,6 +37,17 @@ test.for([['data'], ['pv'], ['one', 'two']])(
     expect(await readFile(join(path, 'file'), 'utf8')).toBe('kept');
   },
 );
+
+test('a local-path volume of the type local gets a directory and a link, but no second directory', async () => {
+  await using dir = await mkdtempDisposable(join(tmpdir(), 'volume-'));
+  const path = join(dir.path, 'local-path/pv');
+  const annotations = { 'pv.kubernetes.io/provisioned-by': 'wherry.io/local-path' };
+  const claimed = { metadata: { name: 'pv', annotations }, spec: { local: { path } } };
+  await setUp(dir.path, claimed);
+  expect(await findFolders(dir.path)).toEqual([path]);
+  await rmdir(path);
+  await expect(setUp(dir.path, claimed)).rejects.toThrow('does not exist, but the volume was in use');
+});
 
 test.for(['data', 'pv'])('a mount named %s is found once by the name of its PersistentVolume', async (name) => {
   await using dir = await mkdtempDisposable(join(tmpdir(), 'volume-'));

@@ -30,8 +30,10 @@ export async function keepVolumesExpanded(
     for (const pod of pods()) {
       for (const [name, { plugin, claimed, path }] of parts.volumes.readyVolumes(pod.metadata.uid)) {
         if (claimed === undefined || (plugin.expand === undefined && !enforcesSize(claimed))) continue;
-        const expand = (grown: PersistentVolume) =>
-          plugin.expand?.(plugin.sourceOf({ name }, claimed), path) ?? applySizeLimit(path, grown);
+        const expand = async (grown: PersistentVolume) =>
+          enforcesSize(claimed)
+            ? applySizeLimit(path, grown)
+            : plugin.expand?.(plugin.sourceOf({ name }, claimed), path);
         await expandIfGrown(parts, pod, claimed, expand).catch((err: unknown) =>
           parts.log[logLevelOf(err)]({ volume: claimed.metadata.name, err }, 'size of a volume not updated'),
         );

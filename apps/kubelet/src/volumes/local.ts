@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs';
 import { stat, mkdir, realpath } from 'node:fs/promises';
-import type { PersistentVolume, Volume } from '@wherry/api';
+import { localPath, volumeAnnotations, type PersistentVolume, type Volume } from '@wherry/api';
 import { ignoreMissing } from '../files.ts';
 import type { Logger } from '../logger.ts';
 import { growFilesystem, mountDevice } from './disk/device-filesystem.ts';
 import { isMounted } from './disk/mounts.ts';
 import { VolumeError } from './disk/volume-error.ts';
 import { setVolumeGroup } from './disk/volume-group.ts';
+import { hostPathPlugin } from './host-path.ts';
 import type { VolumePlugin, VolumeRequest } from './volume-plugin.ts';
 
 interface LocalSource {
@@ -53,6 +54,9 @@ export class LocalPlugin implements VolumePlugin<LocalSource> {
 
   async #setUp({ path, claimed }: LocalSource, request: VolumeRequest): Promise<string> {
     const { dir, records } = request;
+    // The directory of a local-path volume is created and limited in the same way for both of its types.
+    if (claimed.metadata.annotations?.[volumeAnnotations.provisionedBy] === localPath.provisioner)
+      await hostPathPlugin.setUp({ path }, request);
     const found = await stat(path).catch(ignoreMissing);
     if (found === undefined) throw new VolumeError(`path "${path}" does not exist`);
     if (claimed.spec.volumeMode === 'Block') {

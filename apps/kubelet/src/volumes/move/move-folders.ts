@@ -25,7 +25,7 @@ export class MoveFolders {
   readonly #records: VolumeRecords;
 
   constructor(volume: PersistentVolume, options: MoverOptions) {
-    const path = volume.spec.hostPath?.path ?? '';
+    const path = (volume.spec.hostPath ?? volume.spec.local)?.path ?? '';
     if (basename(path) !== volume.metadata.name || resolve(path) !== path)
       throw new Error(`${path} is not the folder of a provisioned volume`);
     this.current = path;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diagnose, examine, findingsAbout, readSnapshot, type ReadOptions } from './index.ts';
+import { describeNotExamined, diagnose, examine, findingsAbout, readSnapshot, type ReadOptions } from './index.ts';
 
 const nowMs = Date.parse('2026-01-01T01:00:00Z');
 const creationTimestamp = '2026-01-01T00:00:00Z';
@@ -266,4 +266,13 @@ test.each([
   const pods = [object('p', { spec: { nodeName: 'n', containers }, status })];
   const findings = diagnose(await read({ pods, events: [event] }));
   expect(findings.map(({ cause }) => cause)).toEqual(causes.map((cause) => expect.stringMatching(cause)));
+});
+
+test('a port that was not examined is named once, also if it has two protocols', async () => {
+  const labels = { app: 'dns' };
+  const ports = ['TCP', 'UDP'].map((protocol) => ({ port: 53, protocol }));
+  const pod = waitingPod('dns', {});
+  const pods = [{ ...pod, metadata: { ...pod.metadata, labels } }];
+  const snapshot = await read({ pods, services: [object('dns', { spec: { selector: labels, ports } })] });
+  expect(describeNotExamined(snapshot)).toEqual(['whether a program listens on the targetPort 53 of Service dns']);
 });

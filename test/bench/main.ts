@@ -16,6 +16,7 @@ import { serverSideApply } from './apiserver/server-side-apply.ts';
 import { trace } from './apiserver/trace.ts';
 import { tracing } from './apiserver/tracing.ts';
 import { atRest } from './at-rest/at-rest.ts';
+import { definitionsAtRest } from './at-rest/definitions.ts';
 import { idleHour } from './at-rest/idle-hour.ts';
 import { apiAddress } from './cluster/api-address.ts';
 import { compose } from './cluster/compose.ts';
@@ -76,6 +77,7 @@ const parts: Record<string, Part> = {
   'proxy-nftables': proxyNftables,
   'at-rest': atRest,
   'idle-hour': idleHour,
+  'definitions-at-rest': definitionsAtRest,
   'node-at-rest': nodeAtRest,
   memory,
   'add-on-memory': addOnMemory,

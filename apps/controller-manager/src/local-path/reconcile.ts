@@ -5,6 +5,7 @@ import {
   enforceSizeParameter,
   localPath,
   localPathAffinity,
+  pathOnNode,
   volumeAnnotations,
   type Node,
   type PersistentVolume,
@@ -97,6 +98,6 @@ export function reconcileVolume({ volume, node, users }: LocalVolumeView): Plan 
   if (keeps || node === undefined) return { update, delete: remove };
   const key = `${localPath.removalAnnotationPrefix}${name}`;
   const asked = node.metadata.annotations?.[key];
-  if (asked === undefined) return { patch: [annotate(node, key, (spec.hostPath ?? spec.local)?.path ?? '')] };
+  if (asked === undefined) return { patch: [annotate(node, key, pathOnNode(volume) ?? '')] };
   return asked === '' ? { patch: [annotate(node, key, null)], update, delete: remove } : {};
 }

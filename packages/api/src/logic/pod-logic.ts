@@ -44,4 +44,4 @@ export {
   staleNodesOf,
   volumeMoveOf,
 } from './wherry/volume-move.ts';
-export { allowsTopologyOf, isNodeOutOfService, nodeReachesVolume } from './upstream/volume-nodes.ts';
+export { allowsTopologyOf, isNodeOutOfService, nodeReachesVolume, pathOnNode } from './upstream/volume-nodes.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rename } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { parseVolumeFolderName, staleNodesOf, type PersistentVolume, type VolumeRecord } from '@wherry/api';
+import { parseVolumeFolderName, pathOnNode, staleNodesOf, type PersistentVolume, type VolumeRecord } from '@wherry/api';
 import { flushFolder, runProgram } from '@wherry/basics';
 import { isMounted, mountsBelow } from '../disk/mounts.ts';
 import { applySizeLimit, removeSizeLimit } from '../disk/size-limit.ts';
@@ -25,7 +25,7 @@ export class MoveFolders {
   readonly #records: VolumeRecords;
 
   constructor(volume: PersistentVolume, options: MoverOptions) {
-    const path = (volume.spec.hostPath ?? volume.spec.local)?.path ?? '';
+    const path = pathOnNode(volume) ?? '';
     if (basename(path) !== volume.metadata.name || resolve(path) !== path)
       throw new Error(`${path} is not the folder of a provisioned volume`);
     this.current = path;

@@ -8,6 +8,11 @@ export function nodeReachesVolume(node: Node, { spec }: PersistentVolume): boole
   return required === undefined || required.nodeSelectorTerms.some((term) => matchesNodeSelectorTerm(term, node));
 }
 
+/** Returns the path of a volume on its node. A local-path volume has one of these two types. */
+export function pathOnNode({ spec }: PersistentVolume): string | undefined {
+  return (spec.hostPath ?? spec.local)?.path;
+}
+
 /** Whether the class may have volumes on the node. */
 export function allowsTopologyOf({ allowedTopologies: terms = [] }: StorageClass, { metadata }: Node): boolean {
   if (terms.length === 0) return true;

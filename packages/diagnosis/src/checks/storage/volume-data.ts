@@ -1,5 +1,5 @@
 // Explains local-path volumes whose data is not where the store has recorded it.
-import { isNodeOutOfService, lastBackupOf } from '@wherry/api/pod-logic';
+import { isNodeOutOfService, lastBackupOf, pathOnNode } from '@wherry/api/pod-logic';
 import { copiesOf, isUnknownToStore, type VolumeCopies, type VolumeCopy } from '@wherry/api/volume-copies';
 import { humanDuration } from '@wherry/basics/duration';
 import { shellWord } from '@wherry/basics/shell-word';
@@ -28,9 +28,7 @@ export function oldFolderCommands(view: ClusterView, local: LocalClaim): string[
   const condition = `Or look at ${old.path} on ${old.node}, which may be outdated or incomplete. To use it`;
   if (old.node !== local.nodeName)
     return [onlyIf(condition, volumeCommand('move', [local], '--to', old.node, '--use-existing'))];
-  const paths = [old.path, (local.volume.spec.hostPath ?? local.volume.spec.local)?.path ?? ''].map((path) =>
-    shellWord(path),
-  );
+  const paths = [old.path, pathOnNode(local.volume) ?? ''].map((path) => shellWord(path));
   return [onlyIf(`${condition}, on that node`, `mv -T -- ${paths.join(' ')}`)];
 }
 
@@ -85,11 +83,7 @@ function explainMissing(view: ClusterView, local: LocalClaim): Explanation {
   return {
     reason: 'VolumeDataMissing',
     cause: `The folder of ${titleOf(claim)} is missing on the node ${nodeName}.`,
-    evidence: [
-      `Its path is ${(volume.spec.hostPath ?? volume.spec.local)?.path}.`,
-      describeBackup(view, local),
-      ...describeUnread(view),
-    ],
+    evidence: [`Its path is ${pathOnNode(volume)}.`, describeBackup(view, local), ...describeUnread(view)],
     repair: [
       note(`If the folder is on a disk of its own, mount that disk. Otherwise restore a backup on ${nodeName}:`),
       `wherry restore --volumes ${shellWord(`--claim=${namespace}/${name}`)} FILE`,

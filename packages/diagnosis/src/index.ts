@@ -14,7 +14,7 @@ export { describeNotExamined } from './not-examined.ts';
 export type { Answer, AnswerStep } from './questions/answer.ts';
 export { explainAccess } from './questions/access.ts';
 export type { Placement } from '@wherry/scheduling';
-export { whyPodsDoNotFit } from './checks/scheduling/pod-placement.ts';
+export { preferencesOfPods, whyPodsDoNotFit } from './checks/scheduling/pod-placement.ts';
 export type { AccessQuestion } from './repairs/grant-access.ts';
 export { explainConnection, parseServiceAddress, type ConnectionQuestion } from './questions/connection.ts';
 export { readSnapshot, type Get, type ReadOptions } from './read-snapshot.ts';

@@ -12,7 +12,7 @@ export {
 } from './framework/plugin.ts';
 export { listedStorage, type StorageObjects } from './listed-storage.ts';
 export { NodeFilters, type Placement } from './node-filters.ts';
-export { filterPlugins, type FilterOptions } from './plugins/filter-plugins.ts';
+export { filterPlugins, preferenceWeights, type FilterOptions } from './plugins/filter-plugins.ts';
 export type { FitOptions } from './plugins/node-resources-fit.ts';
 export { resourceUseWithPod } from './plugins/resource-score.ts';
 export { createNodeScorer, type ScoringStrategy, type ShapePoint } from './plugins/scoring-strategy.ts';

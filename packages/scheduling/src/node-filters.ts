@@ -1,9 +1,9 @@
-import type { Namespace, Node, Pod } from '@wherry/api';
+import type { Namespace, Node, Pod, StatefulSet } from '@wherry/api';
 import { defaultRequestsAndHostPorts, isPodTerminal } from '@wherry/api/pod-logic';
 import { CycleState } from './framework/cycle-state.ts';
 import type { NodeRejection, Plugin, PodRejection } from './framework/plugin.ts';
 import { listedStorage, type StorageObjects } from './listed-storage.ts';
-import { filterPlugins, type FilterOptions } from './plugins/filter-plugins.ts';
+import { filterPlugins, preferenceWeights, type FilterOptions } from './plugins/filter-plugins.ts';
 import { AssumedVolumes, type VolumeStorage } from './plugins/volume-binding.ts';
 import { ClusterState } from './state/cluster-state.ts';
 import type { NodeInfo } from './state/node-info.ts';
@@ -14,12 +14,14 @@ export interface Placement {
   readonly nodes: readonly Node[];
   readonly pods: readonly Pod[];
   readonly namespaces: readonly Namespace[];
+  /** Only `preferences` uses them, to spread their pods. */
+  readonly statefulSets?: readonly StatefulSet[];
 }
 
 /** Returns the rejections of all filters for a node, in the scheduler's order. A node without any can run the pod. */
 export type RejectionsOf = (node: Node) => NodeRejection[];
 
-/** The filters have their defaults. The other values are for scores and bindings, which do not run here. */
+/** Filters and preferences have their defaults. The other values are for other scores and for bindings, which do not run here. */
 const options: FilterOptions = {
   NodeAffinity: {},
   NodeResourcesFit: {
@@ -29,13 +31,13 @@ const options: FilterOptions = {
   },
   VolumeBinding: { bindTimeoutMs: 0, shape: [] },
   PodTopologySpread: { defaultConstraints: 'System' },
-  InterPodAffinity: { hardPodAffinityWeight: 0, ignorePreferredTermsOfExistingPods: false },
+  InterPodAffinity: { hardPodAffinityWeight: 1, ignorePreferredTermsOfExistingPods: false },
 };
 
 /**
  * Runs the scheduler's filters on lists of objects.
  *
- * `examine` and `add` treat a pod as the template of a new pod: they ignore its name, node and status.
+ * `examine`, `preferences` and `add` treat a pod as the template of a new pod: they ignore its name, node and status.
  *
  * @example
  * const rejectionsOf = new NodeFilters({ nodes, pods, namespaces }).examine(pod);
@@ -48,11 +50,12 @@ export class NodeFilters {
   #newPods = 0;
 
   /** @param storage only its claims are examined, and the other claims of a pod are ignored */
-  constructor({ nodes, pods, namespaces }: Placement, storage: StorageObjects = {}) {
+  constructor({ nodes, pods, namespaces, statefulSets = [] }: Placement, storage: StorageObjects = {}) {
     this.#storage = listedStorage(storage);
     this.#plugins = filterPlugins(this.#storage, new AssumedVolumes(), options);
     for (const node of nodes) this.#state.setNode(node);
     for (const { metadata } of namespaces) this.#state.namespaces.set(metadata.name, metadata.labels);
+    for (const set of statefulSets) this.#state.workloads.setController(set);
     for (const pod of pods)
       if (pod.spec.nodeName && !isPodTerminal(pod)) this.#state.setPod(createPodInfo(pod), pod.spec.nodeName);
   }
@@ -82,6 +85,24 @@ export class NodeFilters {
       });
   }
 
+  /** Scores nodes by the preferred affinities, the spread and the tolerations of pods. A higher score is better. */
+  preferences(pods: readonly Pod[], nodes: readonly Node[]): (node: Node) => number {
+    const candidates = nodes.map((node) => this.nodeInfo(node));
+    const weights = new Map(Object.entries(preferenceWeights));
+    const totals = new Map<Node, number>();
+    for (const info of pods.map((pod) => this.newPodInfo(pod))) {
+      const cycle = new CycleState();
+      for (const plugin of this.#plugins) {
+        const weight = weights.get(plugin.name);
+        if (weight === undefined || plugin.preScore?.(cycle, info, candidates, this.#state) === 'skip') continue;
+        const scores = candidates.map((node) => plugin.score?.(cycle, info, node, this.#state) ?? 0);
+        plugin.normalizeScores?.(cycle, scores);
+        for (const [i, node] of nodes.entries()) totals.set(node, (totals.get(node) ?? 0) + weight * (scores[i] ?? 0));
+      }
+    }
+    return (node) => totals.get(node) ?? 0;
+  }
+
   /** Adds a new pod to a node. @returns a function that removes it again */
   add(pod: Pod, node: Node): () => void {
     const info = this.newPodInfo(pod);
@@ -100,7 +121,7 @@ export class NodeFilters {
   }
 
   /** Returns a pod as the filters see it, with the defaults that a template lacks. */
-  newPodInfo({ metadata: { name, namespace = '', labels }, spec: template }: Pod): PodInfo {
+  newPodInfo({ metadata: { name, namespace = '', labels, ownerReferences }, spec: template }: Pod): PodInfo {
     const spec = structuredClone(template);
     delete spec.nodeName;
     defaultRequestsAndHostPorts(spec);
@@ -108,7 +129,8 @@ export class NodeFilters {
     spec.volumes = spec.volumes?.filter(({ ephemeral, persistentVolumeClaim: source }) =>
       source ? this.#storage.claim(`${namespace}/${source.claimName}`) !== undefined : !ephemeral,
     );
+    const metadata = { name, namespace, labels, ownerReferences };
     // Templates of different kinds can have the same name.
-    return { ...createPodInfo({ metadata: { name, namespace, labels }, spec }), key: `new pod ${this.#newPods++}` };
+    return { ...createPodInfo({ metadata, spec }), key: `new pod ${this.#newPods++}` };
   }
 }

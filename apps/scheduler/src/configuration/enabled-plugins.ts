@@ -1,3 +1,4 @@
+import { preferenceWeights } from '@wherry/scheduling';
 import { extensionPoints, type ExtensionPoint, type PluginsConfiguration, type PluginSet } from './schema.ts';
 
 /** A plugin at one extension point. The weight matters only for Score. */
@@ -16,16 +17,16 @@ const defaultPlugins: readonly { readonly name: string; readonly weight?: number
   { name: 'PrioritySort' },
   { name: 'NodeUnschedulable' },
   { name: 'NodeName' },
-  { name: 'TaintToleration', weight: 3 },
-  { name: 'NodeAffinity', weight: 2 },
+  { name: 'TaintToleration', weight: preferenceWeights.TaintToleration },
+  { name: 'NodeAffinity', weight: preferenceWeights.NodeAffinity },
   { name: 'NodePorts' },
   { name: 'NodeResourcesFit', weight: 1 },
   { name: 'VolumeRestrictions' },
   { name: 'NodeVolumeLimits' },
   { name: 'VolumeBinding' },
   { name: 'VolumeZone' },
-  { name: 'PodTopologySpread', weight: 2 },
-  { name: 'InterPodAffinity', weight: 2 },
+  { name: 'PodTopologySpread', weight: preferenceWeights.PodTopologySpread },
+  { name: 'InterPodAffinity', weight: preferenceWeights.InterPodAffinity },
   { name: 'DefaultPreemption' },
   { name: 'NodeResourcesBalancedAllocation', weight: 1 },
   { name: 'ImageLocality', weight: 1 },

@@ -1,7 +1,7 @@
 import type { PodSpec } from '@wherry/api';
 import { nodeReachesVolume } from '@wherry/api/pod-logic';
 import { shellWord } from '@wherry/basics/shell-word';
-import { excludeNodes, nodesThatFit } from '../checks/scheduling/node-rules.ts';
+import { excludeNodes, preferredNodes } from '../checks/scheduling/node-rules.ts';
 import { note, onlyIf } from '../repairs/commands.ts';
 import { localClaimOf, volumeCommand, volumesByName, type LocalClaim } from '../repairs/local-volumes.ts';
 import { allContainers } from '../repairs/pod-templates.ts';
@@ -62,7 +62,7 @@ export function explainLocalVolumes(incident: WorkloadIncident): OutageExplanati
 function moveCommands(incident: WorkloadIncident, claims: readonly LocalClaim[]): string {
   const { before, remaining, displaced, pod, place } = incident;
   const excluded = namesOf(excludeNodes(remaining, pod).flatMap(({ nodes }) => nodes));
-  const target = namesOf(nodesThatFit(before, displaced[0] ?? pod)).find(
+  const target = namesOf(preferredNodes(before, displaced[0] ?? pod)).find(
     (name) => remaining.get('Node', name) !== undefined && !excluded.includes(name),
   );
   const advice = target

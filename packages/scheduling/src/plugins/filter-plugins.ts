@@ -22,6 +22,14 @@ export interface FilterOptions {
   readonly InterPodAffinity: InterPodAffinityOptions;
 }
 
+/** The default weights of the plugins that score a node by the preferences of a pod, whatever the load of the node is. */
+export const preferenceWeights = {
+  TaintToleration: 3,
+  NodeAffinity: 2,
+  PodTopologySpread: 2,
+  InterPodAffinity: 2,
+};
+
 /** Returns all built-in plugins that filter nodes, in the order in which they run. */
 export function filterPlugins(storage: VolumeStorage, assumed: AssumedVolumes, options: FilterOptions): Plugin[] {
   return [

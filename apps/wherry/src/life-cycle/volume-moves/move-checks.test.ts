@@ -1,9 +1,10 @@
 import { localPathAffinity } from '@wherry/api';
+import type { RestClient } from '@wherry/client';
 import { laterPodsOf, podSpecOrEmpty, type Workload } from '@wherry/diagnosis';
 import { expect, test } from 'vitest';
 import type { ClusterObjects } from './cluster-objects.ts';
 import { moveProblem } from './move-checks.ts';
-import { volumesToDrain } from './plan-drain.ts';
+import { chooseTarget, volumesToDrain } from './plan-drain.ts';
 
 const hostname = 'kubernetes.io/hostname';
 const namespace = 'default';
@@ -157,4 +158,40 @@ test('the pod of a Job is evicted only if the Job survives that', () => {
   expect(problemOfJob({ backoffLimit: 6, podFailurePolicy: onEviction('FailJob') })).toContain('would fail');
   expect(problemOfJob({ backoffLimit: 2 }, 1)).toBeUndefined();
   expect(problemOfJob({ backoffLimit: 0, podFailurePolicy: onEviction('Ignore') })).toBeUndefined();
+});
+
+test.for<[string, string, (cluster: Scene) => unknown]>([
+  ['b', 'no preference', () => undefined],
+  [
+    'c',
+    'a taint that it should avoid',
+    ({ nodes }) => (nodes[1]!.spec.taints = [{ key: 'k', effect: 'PreferNoSchedule' }]),
+  ],
+  [
+    'c',
+    'a preferred anti-affinity',
+    ({ pods }) => {
+      const podAffinityTerm = { topologyKey: hostname, labelSelector: { matchLabels: { app: 'web' } } };
+      const podAntiAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm }] };
+      pods[0]!.spec.affinity = { podAntiAffinity };
+    },
+  ],
+  [
+    'c',
+    'another replica of its StatefulSet',
+    ({ pods, workloads }) => {
+      pods[1]!.metadata.labels = { app: 'db' };
+      const spec = { selector: { matchLabels: { app: 'db' } }, template: { spec: {} } };
+      workloads.push({ kind: 'StatefulSet', metadata: { name: 'db', namespace }, spec } as unknown as Workload);
+    },
+  ],
+])('when b has the most space, a drain chooses %s for a pod with %s', async ([target, , change]) => {
+  const cluster = scene();
+  cluster.nodes.push({ ...structuredClone(cluster.nodes[1]!), metadata: { name: 'c', labels: { [hostname]: 'c' } } });
+  change(cluster);
+  const request = async ({ path }: { path: string }) => ({
+    node: { fs: { availableBytes: path.includes('/b/') ? 9 : 1 } },
+  });
+  const plan = { volumes: cluster.volumes, isRestore: false, force: false };
+  expect(await chooseTarget({ request } as unknown as RestClient, cluster, 'a', plan)).toBe(target);
 });

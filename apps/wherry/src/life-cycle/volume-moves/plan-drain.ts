@@ -1,6 +1,15 @@
-import { findUntoleratedTaint, losesBackupsOn, volumeMoveOf, type PersistentVolume, type Pod } from '@wherry/api';
+import {
+  findUntoleratedTaint,
+  losesBackupsOn,
+  volumeMoveOf,
+  type Node,
+  type PersistentVolume,
+  type Pod,
+  type StatefulSet,
+} from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
+import { preferencesOfPods } from '@wherry/diagnosis';
 import { claimKeyOf, isLocalPath, liveClaimOf, nodeNameOf, usersOf, type ClusterObjects } from './cluster-objects.ts';
 import { newestNodeOf } from './existing-data.ts';
 import { isEphemeral, moveProblem, withCompanions, type MovePlan } from './move-checks.ts';
@@ -33,8 +42,8 @@ export function volumesToDrain(
 }
 
 /**
- * Returns the target of an unfinished move, or the node that has the newest data. Otherwise it returns the suitable node
- * with the most free space, and prefers nodes that continue the scheduled backups.
+ * Returns the target of an unfinished move, or the node that has the newest data. Otherwise it ranks the suitable nodes
+ * by whether they continue the scheduled backups, then by the preferences of the pods, and then by their free space.
  * @throws {CliError} with the reason for each node, if none is suitable
  */
 export async function chooseTarget(
@@ -47,28 +56,32 @@ export async function chooseTarget(
   if (unfinished !== undefined) return unfinished.to;
   const [newest] = plan.volumes.flatMap((volume) => newestNodeOf(cluster, volume) ?? []);
   if (newest !== undefined) return newest;
-  const hasPods = usersOf([...cluster.pods, ...cluster.laterPods], plan.volumes).length > 0;
+  const users = usersOf([...cluster.pods, ...cluster.laterPods], plan.volumes);
   const problems = new Set<string>();
-  const suitable: { name: string; freeBytes: number; losesBackups: boolean }[] = [];
+  const suitable: { node: Node; freeBytes: number; losesBackups: boolean }[] = [];
   for (const node of cluster.nodes) {
     const { name } = node.metadata;
     const { spec } = node;
     if (name === from || spec.unschedulable) continue;
     // The tolerations of a later pod are unknown.
-    if (!hasPods && findUntoleratedTaint(spec.taints ?? [], [], ['NoSchedule', 'NoExecute'])) continue;
+    if (users.length === 0 && findUntoleratedTaint(spec.taints ?? [], [], ['NoSchedule', 'NoExecute'])) continue;
     const losesBackups = plan.volumes.some((volume) => losesBackupsOn(volume, node, Date.now()));
     const problem = moveProblem(cluster, { ...plan, to: name });
     if (problem !== undefined) problems.add(problem);
     else
       await readFreeBytes(client, name).then(
-        (freeBytes) => suitable.push({ name, freeBytes, losesBackups }),
+        (freeBytes) => suitable.push({ node, freeBytes, losesBackups }),
         (error: Error) => problems.add(`${name}: ${error.message}`),
       );
   }
+  const statefulSets = cluster.workloads.filter((one): one is StatefulSet => one.kind === 'StatefulSet');
+  const nodes = suitable.map(({ node }) => node);
+  const scoreOf = preferencesOfPods({ ...cluster, statefulSets }, users, nodes);
   const [best] = suitable.toSorted(
-    (a, b) => Number(a.losesBackups) - Number(b.losesBackups) || b.freeBytes - a.freeBytes,
+    (a, b) =>
+      Number(a.losesBackups) - Number(b.losesBackups) || scoreOf(b.node) - scoreOf(a.node) || b.freeBytes - a.freeBytes,
   );
-  if (best !== undefined) return best.name;
+  if (best !== undefined) return best.node.metadata.name;
   const reasons = [...problems].join('; ') || 'no other node accepts pods';
   throw new CliError(`no node can take ${plan.volumes.map(claimKeyOf).join(', ')}: ${reasons}`);
 }

@@ -177,6 +177,14 @@ export function nodesThatFit(view: ClusterView, pod: Pod, leaving = pod): Node[]
   });
 }
 
+/** Returns the nodes that could run a pod, first those that it prefers. Volumes are not examined. */
+export function preferredNodes(view: ClusterView, pod: Pod): Node[] {
+  const nodes = nodesThatFit(view, pod);
+  const filters = filtersOf(view);
+  const scoreOf = filters.without(pod, () => filters.preferences([pod], nodes));
+  return nodes.toSorted((a, b) => scoreOf(b) - scoreOf(a));
+}
+
 export function describeRejection(rejection: PodRejection): string {
   const reasons = rejection.reasons.join(', ');
   const rule = ruleOf(rejection);
@@ -192,7 +200,13 @@ function filtersOf(view: ClusterView): NodeFilters {
   const pods = view.snapshot.allPods ?? view.list('Pod');
   return view.once(
     'filters',
-    () => new NodeFilters({ nodes: view.list('Node'), namespaces: view.list('Namespace'), pods }),
+    () =>
+      new NodeFilters({
+        nodes: view.list('Node'),
+        namespaces: view.list('Namespace'),
+        statefulSets: view.list('StatefulSet'),
+        pods,
+      }),
   );
 }
 

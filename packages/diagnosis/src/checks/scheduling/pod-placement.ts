@@ -3,6 +3,16 @@ import { NodeFilters, type NodeRejection, type Placement, type StorageObjects } 
 import { ClusterView } from '../../cluster-view.ts';
 import { describeRejection, excludeNodes } from './node-rules.ts';
 
+/** Scores some nodes by the preferences that the successors of the pods will have. A higher score is better. */
+export function preferencesOfPods(
+  cluster: Placement,
+  moving: readonly Pod[],
+  nodes: readonly Node[],
+): (node: Node) => number {
+  const pods = cluster.pods.filter((pod) => !moving.includes(pod));
+  return new NodeFilters({ ...cluster, pods }).preferences(moving, nodes);
+}
+
 /**
  * Returns the reason why the scheduler would not put the successors of some pods together on a node, or undefined.
  * Each of the pods is an object of `cluster.pods`, or is made from a template.

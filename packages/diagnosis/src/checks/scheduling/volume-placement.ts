@@ -5,7 +5,7 @@ import { faultOf, type Fault } from '../../finding.ts';
 import { note } from '../../repairs/commands.ts';
 import { localClaimsOf, volumeCommand } from '../../repairs/local-volumes.ts';
 import { listNames, sentence, titleOf } from '../../wording.ts';
-import { excludeNodes, nodesThatFit, rulesOfMessage, type Exclusion } from './node-rules.ts';
+import { excludeNodes, nodesThatFit, preferredNodes, rulesOfMessage, type Exclusion } from './node-rules.ts';
 
 /** Explains a pod that cannot run on the node of its local-path volumes. Undefined if that is not the problem. */
 export function explainVolumeNode(view: ClusterView, pod: Pod, schedulerMessage: string): Fault | undefined {
@@ -41,7 +41,7 @@ export function explainVolumeNode(view: ClusterView, pod: Pod, schedulerMessage:
 /** Returns a node that could run a pod after a move of its volumes. Nodes that have some of the volumes come first. */
 export function findTargetNode(view: ClusterView, pod: Pod, except: readonly string[]): string | undefined {
   const homes = new Set(localClaimsOf(view, pod).map(({ nodeName }) => nodeName));
-  const candidates = nodesThatFit(view, pod)
+  const candidates = preferredNodes(view, pod)
     .filter((node) => isNodeReady(node) && !except.includes(node.metadata.name))
     .toSorted((a, b) => Number(homes.has(b.metadata.name)) - Number(homes.has(a.metadata.name)));
   return candidates[0]?.metadata.name;

@@ -99,6 +99,12 @@ test('all claims of a pod move away from a node that is cordoned or too small, i
   ]);
 });
 
+test('the target of a move or a restore is the node that the pod prefers', async () => {
+  const others = [node('avoided', { spec: { taints: [{ key: 'k', effect: 'PreferNoSchedule' }] } }), node('b')];
+  expect(await why([node('a', { cpu: '1' }), ...others], volumes())).toMatchObject([{ commands: [move] }]);
+  expect(await why(others, volumes(saved))).toMatchObject([{ commands: [restore] }]);
+});
+
 test('volumes on two nodes are brought together on one of them', async () => {
   const split = [volume('data'), volume('log', { [volumeAnnotations.selectedNode]: 'b' })];
   expect(await why([node('c'), node('a'), node('b')], split)).toMatchObject([

@@ -12,6 +12,7 @@ import {
   editCommands,
   jsonPatchCommand,
   note,
+  operatorCommands,
   replaceCommand,
   replacePortCommand,
 } from '../repairs/commands.ts';
@@ -142,6 +143,12 @@ function* explainNoPods(view: ClusterView, service: Service): Iterable<Observati
       });
   }
   if (first !== undefined) return yield* selected.map((workload) => symptomOf(service, workload));
+  const cause = `${titleOf(service)} has no endpoints, because no pod has the labels ${formatLabels(selector)}.`;
+  const evidence = [`The namespace has ${countOf(view.list('Pod', namespace).length, 'pod')}.`];
+  // An operator makes no typing errors, so pods with similar labels belong to another of its resources.
+  const repair = operatorCommands(service, 'Find out why it has no such pod');
+  if (repair !== undefined)
+    return yield faultOf(service, { reason: 'SelectorMatchesNothing', cause, evidence, repair });
   const pods = view.list('Pod', namespace).filter((pod) => isPodActive(pod) && view.ownerOf(pod) === undefined);
   const nearest = nearestLabels(selector, [
     ...workloads,
@@ -151,8 +158,8 @@ function* explainNoPods(view: ClusterView, service: Service): Iterable<Observati
   const hint = nearest ? ` The nearest is ${titleOf(nearest.object)} with ${formatLabels(nearest.labels)}.` : '';
   yield faultOf(service, {
     reason: 'SelectorMatchesNothing',
-    cause: `${titleOf(service)} has no endpoints, because no pod has the labels ${formatLabels(selector)}.${hint}`,
-    evidence: [`The namespace has ${countOf(view.list('Pod', namespace).length, 'pod')}.`],
+    cause: cause + hint,
+    evidence,
     repair: unlabelled
       ? `${note('If the Service is meant for this pod:')}\n${commandOn('label', unlabelled, ...formatLabels(selector).split(','))}`
       : replaceCommand(service, '/spec/selector', nearest?.labels ?? { KEY: 'VALUE' }),

@@ -1,4 +1,5 @@
 import { isDns1123Subdomain, type KubeObject } from '@wherry/apimachinery';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { shellWord } from '@wherry/basics/shell-word';
 import { formatRef, refOf } from '../finding.ts';
 
@@ -63,6 +64,18 @@ export function firstPortCommands(service: KubeObject, port: number | undefined)
 /** Formats a step that no command can do, and a command that shows the details. */
 export function adviceCommands(object: KubeObject, advice: string): string {
   return `${note(`${advice}. The details:`)}\n${commandOn('describe', object)}`;
+}
+
+/** Formats the advice for an object that only its operator should change. Returns undefined if it has no operator. */
+export function operatorCommands(object: KubeObject, advice: string): string | undefined {
+  const owner = controllerOf(object);
+  if (owner === undefined) return undefined;
+  // Kinds such as Cluster exist in several groups.
+  const resource = [owner.kind.toLowerCase(), ...owner.apiVersion.split('/').slice(0, -1)].join('.');
+  const describe = isObjectName(resource)
+    ? kubectl(object.metadata.namespace, 'describe', `${resource}/${owner.name}`)
+    : commandOn('describe', object);
+  return `${note(`${owner.kind} ${owner.name} manages this ${object.kind}. ${advice}:`)}\n${describe}`;
 }
 
 export function createCommand(object: object): string {

@@ -1,9 +1,10 @@
 import type { Pod, PodDisruptionBudget } from '@wherry/api';
 import { isPodActive, isPodReady } from '@wherry/api/pod-logic';
 import { formatLabelSelector } from '@wherry/apimachinery';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { append, type ClusterView } from '../../cluster-view.ts';
 import { faultOf, noteOn, refOf, symptomOf, type Fault, type Observation } from '../../finding.ts';
-import { commandOn, editCommands } from '../../repairs/commands.ts';
+import { commandOn, editCommands, operatorCommands } from '../../repairs/commands.ts';
 import { wantedPods } from '../../repairs/quotas.ts';
 import { afterSaving } from '../../repairs/recreate.ts';
 import { correctSelectorCommands } from '../../repairs/selectors.ts';
@@ -37,7 +38,9 @@ export function* checkBudgets(view: ClusterView): Iterable<Fault> {
   const budgetOfPod = new Map<Pod, PodDisruptionBudget>();
   for (const budget of view.list('PodDisruptionBudget')) {
     const pods = view.selectPods(budget.metadata.namespace, budget.spec?.selector).filter(isPodActive);
-    if (view.selectsNothing(budget.metadata.namespace, budget.spec?.selector)) {
+    // An operator can protect a pod on purpose, such as a primary database, and replace it when its node is cordoned.
+    const hasOperator = controllerOf(budget) !== undefined;
+    if (!hasOperator && view.selectsNothing(budget.metadata.namespace, budget.spec?.selector)) {
       const text = `protects nothing, because no pod has the labels ${formatLabelSelector(budget.spec?.selector)}`;
       const corrected = correctSelectorCommands(
         budget,
@@ -53,6 +56,7 @@ export function* checkBudgets(view: ClusterView): Iterable<Fault> {
       if (other === undefined) budgetOfPod.set(pod, budget);
       else yield { ...overlap(pod, other, budget), level: 'note' };
     }
+    if (hasOperator) continue;
     yield* checkUncountedPods(view, budget, pods);
     // During a rollout, the number of pods differs from the number of replicas.
     const replicas = [...new Set(pods.map((pod) => view.topOf(pod)))].reduce((sum, top) => sum + wantedPods(top), 0);
@@ -92,7 +96,9 @@ function allowsNothing(budget: PodDisruptionBudget, drained: readonly Pod[]): Fa
     reason: 'BudgetBlocksDrain',
     cause: `Node ${listNames(nodes)} cannot be drained, because ${titleOf(budget)} allows no eviction. It covers ${countOf(expectedPods, 'pod')}, and requires all to be available.`,
     evidence: [`Pods on cordoned nodes: ${listNames(namesOf(drained))}.`],
-    repair: relaxCommand(budget, expectedPods),
+    repair:
+      operatorCommands(budget, 'Its operator may release the pod during the drain. If not, check its replicas') ??
+      relaxCommand(budget, expectedPods),
   });
 }
 

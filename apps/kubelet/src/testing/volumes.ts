@@ -23,8 +23,17 @@ export function volumeFiles(
 }
 
 /** Sets up a claim that is bound to a volume with this spec, and returns its path. */
-export async function setUpClaim(rootDir: string, spec: PersistentVolume['spec']): Promise<string> {
-  const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: 'c' } }];
+export function setUpClaim(rootDir: string, spec: PersistentVolume['spec']): Promise<string> {
+  return setUpVolume(rootDir, { persistentVolumeClaim: { claimName: 'c' } }, spec);
+}
+
+/** Sets up the only volume of a pod, and returns its path. A claim is bound to a volume with `spec`. */
+export async function setUpVolume(
+  rootDir: string,
+  source: Omit<Volume, 'name'>,
+  spec: PersistentVolume['spec'] = {},
+): Promise<string> {
+  const volumes = [{ name: 'v', ...source }];
   const pod = { metadata: { name: 'p', uid: 'u' }, spec: { containers: [], volumes } };
   const persistentVolume = (): PersistentVolume => ({ metadata: { name: 'v' }, spec });
   const objects = { configMap: () => undefined, secret: () => undefined, token: () => '', persistentVolume };

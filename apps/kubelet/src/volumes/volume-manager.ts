@@ -182,7 +182,7 @@ export class VolumeManager {
     claimed: PersistentVolume | undefined,
   ): Promise<ReadyVolume> {
     const plugin = this.#findPlugin(volume, claimed);
-    if (plugin === undefined) throw unsupportedError(claimed);
+    if (plugin === undefined) throw unsupportedError(claimed?.spec ?? volume);
     const isBlock = claimed?.spec.volumeMode === 'Block';
     if (isBlock && !plugin.supportsBlock)
       throw new VolumeError(`a volume of type ${plugin.name} cannot have volumeMode Block`);
@@ -334,9 +334,8 @@ const commonFields = new Set([
   'volumeMode',
 ]);
 
-function unsupportedError(claimed: PersistentVolume | undefined): VolumeError {
-  if (claimed === undefined) return new VolumeError('this kind of volume is not supported');
-  const type = Object.keys(claimed.spec).find((field) => !commonFields.has(field)) ?? 'unknown';
+function unsupportedError(source: Volume | PersistentVolume['spec']): VolumeError {
+  const type = Object.keys(source).find((field) => field !== 'name' && !commonFields.has(field)) ?? 'unknown';
   return new VolumeError(`no volume plugin matched: type ${type} is not supported`);
 }
 

@@ -13,7 +13,10 @@ test('a call to an engine that does not answer fails after the time limit', asyn
   const silent = createServer().listen(join(dir, 'docker.sock'));
   await once(silent, 'listening');
   const docker = createDockerClient(`unix://${join(dir, 'docker.sock')}`, 50);
-  await expect(docker.listContainers()).rejects.toThrow('socket hang up');
+  await expect(docker.listContainers()).rejects.toMatchObject({
+    message: 'Docker did not answer within 0.05s',
+    code: 'ECONNRESET',
+  });
   silent.close();
   await rm(dir, { recursive: true });
 });

@@ -19,7 +19,7 @@ export function createDockerClient(endpoint: string, timeoutMs?: number, observe
   const create = client.createContainer.bind(client) as (options: object) => Promise<Docker.Container>;
   client.createContainer = ({ name, ...settings }: Docker.ContainerCreateOptions) =>
     create({ _query: name === undefined ? {} : { name }, _body: settings });
-  interceptRequests(client, observe);
+  interceptRequests(client, observe, timeoutMs);
   return client;
 }
 

@@ -30,17 +30,26 @@ export function criOperation(method: string, path: string): string | undefined {
 }
 
 /** Makes a client report its requests to `observe`, and fail with a RuntimeError after an error response. */
-export function interceptRequests(client: Docker, observe?: OperationObserver): void {
+export function interceptRequests(client: Docker, observe?: OperationObserver, timeoutMs?: number): void {
   const dial = client.modem.dial.bind(client.modem);
   client.modem.dial = (options, callback) => {
     const operation = criOperation(options.method ?? '', options.path ?? '');
     const beganMs = performance.now();
     dial(options, (error, result) => {
+      const tookMs = performance.now() - beganMs;
+      if (error && timeoutMs) explainTimeout(error, tookMs, timeoutMs);
       // 304 and 404 are expected: the kubelet stops containers that have just exited, and inspects containers that have
       // just been removed.
       const hasFailed = Boolean(error) && ![304, 404].includes(engineStatusCode(error) ?? 0);
-      if (operation !== undefined) observe?.(operation, (performance.now() - beganMs) / 1000, hasFailed);
+      if (operation !== undefined) observe?.(operation, tookMs / 1000, hasFailed);
       callback?.(error && toEngineError(error), result);
     });
   };
+}
+
+/** At its time limit, the library closes the connection. Node reports that as if the engine had hung up. */
+function explainTimeout(error: NodeJS.ErrnoException, tookMs: number, timeoutMs: number): void {
+  // Timers count whole milliseconds, so they can fire slightly early.
+  if (error.code === 'ECONNRESET' && tookMs >= timeoutMs - 2)
+    error.message = `Docker did not answer within ${timeoutMs / 1000}s`;
 }

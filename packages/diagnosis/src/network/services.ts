@@ -289,6 +289,8 @@ function* checkWithoutSelector(view: ClusterView, service: Service): Iterable<Fa
     return;
   // The Service for ACME challenges needs an endpoint only during an order.
   if (namespace === ingressCertificates.servingNamespace) return;
+  // A Service without ports may only hold settings, as that of the add-on shared does.
+  if (!service.spec.ports?.length) return;
   if (endpointsOf(view, service).length === 0)
     yield noteOn(
       service,

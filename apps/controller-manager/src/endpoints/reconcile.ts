@@ -17,10 +17,14 @@ const headlessLabel = 'service.kubernetes.io/headless';
 const overCapacity = 'endpoints.kubernetes.io/over-capacity';
 const lastChange = 'endpoints.kubernetes.io/last-change-trigger-time';
 const maxAddresses = 1000;
+/** Endpoints that were created this long after their last change are a copy, for example from a backup. */
+const copyAfterMs = 30_000;
+const waitForServiceMs = 600_000;
 
 /** Updates the Endpoints object of a Service with a selector. */
 export function reconcileEndpoints({ service, pods, current }: EndpointsView, now: number): Plan {
-  if (service === undefined) return current?.metadata.labels?.[managedByLabel] === managedBy ? removal(current) : {};
+  if (service === undefined)
+    return current?.metadata.labels?.[managedByLabel] === managedBy ? removal(current, now) : {};
   if (!hasSelector(service) || service.metadata.deletionTimestamp !== undefined) return {};
   const { subsets, over } = truncateSubsets(endpointSubsets(service, pods), maxAddresses);
   const labels = labelsOf(service);
@@ -53,7 +57,13 @@ export function reconcileEndpoints({ service, pods, current }: EndpointsView, no
   };
 }
 
-function removal({ metadata: { namespace, name, uid } }: Endpoints): Plan {
+/** Backup programs restore Endpoints before their Service, so a copy stays for a while. */
+function removal({ metadata }: Endpoints, now: number): Plan {
+  const { namespace, name, uid, annotations, creationTimestamp = '' } = metadata;
+  const createdMs = Date.parse(creationTimestamp);
+  const isCopy = createdMs - Date.parse(annotations?.[lastChange] ?? '') > copyAfterMs;
+  const leftMs = createdMs + waitForServiceMs - now;
+  if (isCopy && leftMs > 0) return { requeueAfterMs: leftMs };
   return { delete: [{ resource: 'endpoints', namespace, name, uid }] };
 }
 

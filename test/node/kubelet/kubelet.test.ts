@@ -24,6 +24,7 @@ test('the node reports its properties and conditions', async () => {
   const { metadata, status } = await node.client.resource(nodes).get('node');
   expect(metadata.labels).toMatchObject({ 'kubernetes.io/hostname': 'node', 'kubernetes.io/os': 'linux' });
   expect(status?.nodeInfo?.containerRuntimeVersion).toMatch(isDocker ? /^docker:\/\/\d/ : /^containerd:\/\/\d/);
+  expect(metadata.managedFields?.map(({ manager }) => manager)).toContain('kubelet');
   expect(status?.allocatable).toMatchObject({ pods: '110' });
   expect(status?.conditions?.map(({ type, status: value }) => `${type}=${value}`)).toEqual([
     'MemoryPressure=False',

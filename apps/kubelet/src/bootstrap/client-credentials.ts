@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { writeFileAtomically } from '@wherry/basics';
+import { kubernetesVersion } from '@wherry/basics/kubernetes-version';
 import { RestClient, clusterEntryOf, isTemporaryFailure, loadKubeconfig, type ClientConfig } from '@wherry/client';
 import type { Logger } from '../logger.ts';
 import type { CertificateFiles } from './certificate-files.ts';
@@ -58,7 +59,7 @@ export async function openClientCredentials(
     log.info({ reason: found.problem }, 'requesting a client certificate');
     held = await requestFirstCertificate(options, bootstrap, signal);
     await writeKubeconfig(kubeconfig, bootstrap, files.path);
-    config = loadKubeconfig({ path: kubeconfig }).config;
+    config = loadConfig(kubeconfig);
   } else {
     ({ config, held } = found);
   }
@@ -114,7 +115,7 @@ async function findCredentials({
 }: ClientCredentialsOptions): Promise<FoundCredentials> {
   let config: ClientConfig;
   try {
-    ({ config } = loadKubeconfig({ path: kubeconfig }));
+    config = loadConfig(kubeconfig);
   } catch (error) {
     const { message } = error as Error;
     return { problem: message.includes(kubeconfig) ? message : `${kubeconfig}: ${message}` };
@@ -138,7 +139,12 @@ async function findCredentials({
 
 function bootstrapConfig({ bootstrapKubeconfig: path }: ClientCredentialsOptions): ClientConfig | undefined {
   if (path === '' || !existsSync(path)) return undefined;
-  return loadKubeconfig({ path }).config;
+  return loadConfig(path);
+}
+
+/** The apiserver derives the name of a field manager from the user agent. */
+function loadConfig(path: string): ClientConfig {
+  return { ...loadKubeconfig({ path }).config, userAgent: `kubelet/${kubernetesVersion.gitVersion}` };
 }
 
 function nextSteps({ bootstrapKubeconfig: path }: ClientCredentialsOptions): string {

@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { examine, readSnapshot, type ReadOptions } from './index.ts';
 
 const metadata = { name: 'shop', namespace: 'default', uid: 'shop', creationTimestamp: '2026-01-01T00:00:00Z' };
@@ -9,6 +11,27 @@ async function examineLists(lists: Record<string, readonly object[]>, options: P
   const get = async (path: string) => ({ metadata: {}, items: lists[/(\w+)\?/.exec(path)?.[1] ?? ''] });
   return examine(await readSnapshot(get, { nowMs: Date.parse('2026-01-01T01:00:00Z'), ...options }));
 }
+
+interface States {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly healthy: object;
+  readonly broken: object;
+  readonly reported: string;
+}
+
+const states: States[] = parse(readFileSync(new URL('testdata/operator-states.yaml', import.meta.url), 'utf8'));
+
+test.for(states)('$kind of $apiVersion is reported only while it is broken', async (one) => {
+  const [group = '', version = ''] = one.apiVersion.split('/');
+  const causesWith = async (status: object) => {
+    const things = [{ kind: one.kind, metadata: { ...metadata, generation: 1 }, status }];
+    const report = await examineLists({ things }, { customResources: [{ group, version, plural: 'things' }] });
+    return [...report.findings, ...report.notes, ...report.notReady].map(({ cause }) => cause);
+  };
+  expect(await causesWith(one.healthy)).toEqual([]);
+  expect(await causesWith(one.broken)).toEqual([expect.stringContaining(one.reported)]);
+});
 
 const conditions = [{ type: 'Ready', status: 'True' }];
 const primary = {

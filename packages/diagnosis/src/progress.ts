@@ -119,7 +119,7 @@ const goodTypes =
   /(Ready|Available|Established|Synced|Healthy|Accepted|Programmed|Reconciled|Succeeded|ResolvedRefs|ScalingActive|AbleToScale)$/;
 const badTypes = /(Degraded|Stalled|Failed|Failure|Error|Denied|Reconciling|NotReady)$/;
 const badPhases =
-  /pending|fail|error|degraded|unknown|released|lost|unhealthy|not.?ready|(provision|creat|initializ|progress|wait|start|updat)ing/i;
+  /pending|fail|error|degraded|unknown|unavailable|released|lost|unhealthy|not.?ready|(provision|creat|initializ|progress|wait|start|updat)ing/i;
 
 /** Reads the conditions and the phase of any kind. The fields of a custom resource can have any type. */
 function reportedState(object: KubeObject): Wait {
@@ -128,7 +128,8 @@ function reportedState(object: KubeObject): Wait {
   const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
   const status = (object as { status?: Fields }).status ?? {};
   const conditions = [status, ...listOf(status['parents'])].flatMap((one) => listOf(one['conditions']));
-  for (const one of conditions) {
+  // A condition such as Reconciling or Stalled often comes first, but the error is in the one that is False.
+  for (const one of [...conditions.filter((other) => other['status'] === 'False'), ...conditions]) {
     const type = textOf(one['type']);
     const value = textOf(one['status']);
     const detail = textOf(one['message']) || textOf(one['reason']);
@@ -136,8 +137,10 @@ function reportedState(object: KubeObject): Wait {
     if (isProblem) return `is not ready. Its condition ${type} is ${value}${detail ? `: ${detail}` : ''}`;
   }
   const phase = textOf(status['phase'] ?? status['state']);
-  if (badPhases.test(phase) || status['ready'] === false)
-    return `is not ready. Its controller reports ${phase ? `the phase ${phase}` : 'no reason'}`;
+  if (badPhases.test(phase) || status['ready'] === false) {
+    const parts = [phase && `the phase ${phase}`, textOf(status['message'])].filter(Boolean);
+    return `is not ready. Its controller reports ${parts.join(': ') || 'no reason'}`;
+  }
   const seen = [status, ...conditions].map((one) => one['observedGeneration']).filter((one) => typeof one === 'number');
   const isBehind =
     seen.length > 0

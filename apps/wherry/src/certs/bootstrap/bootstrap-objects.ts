@@ -14,7 +14,12 @@ import type { KubeObject } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 import { stringify } from 'yaml';
-import { clusterConfigurationKey, clusterConfigurationMapName } from '../../config/cluster-configuration.ts';
+import {
+  type ClusterConfiguration,
+  clusterConfigurationKey,
+  clusterConfigurationMapName,
+} from '../../config/cluster-configuration.ts';
+import { canonicalRanges } from '../../config/cluster-ranges.ts';
 import { certificatesSecretName } from './certificates-secret.ts';
 import { clusterInfoKubeconfig, clusterInfoName, clusterInfoNamespace } from './cluster-info.ts';
 import { defaultBootstrapTokenGroup } from './token.ts';
@@ -67,6 +72,25 @@ export async function ensureBootstrapObjects(client: RestClient, contents: Boots
  */
 export async function allowCertificateRotation(client: RestClient): Promise<void> {
   await createApplier(client)(clusterRoleBindings, undefined, rotation, { ...clusterRoleBindingSpecs[rotation] });
+}
+
+/**
+ * Publishes the ranges of the cluster in kubeadm's ConfigMap, where network add-ons look for them. Without it, Calico
+ * takes 192.168.0.0/16, which overlaps most home networks. The ranges never change, so the copy stays current.
+ */
+export async function publishRanges(client: RestClient, { networking }: ClusterConfiguration): Promise<void> {
+  const configuration = {
+    apiVersion: 'kubeadm.k8s.io/v1beta4',
+    kind: 'ClusterConfiguration',
+    networking: {
+      dnsDomain: networking.dnsDomain,
+      podSubnet: canonicalRanges(networking.podSubnet),
+      serviceSubnet: canonicalRanges(networking.serviceSubnet),
+    },
+  };
+  await createApplier(client)(configMaps, systemNamespace, 'kubeadm-config', {
+    data: { [clusterConfigurationKey]: stringify(configuration, { lineWidth: 0 }) },
+  });
 }
 
 const rotation = 'kubeadm:node-autoapprove-certificate-rotation';

@@ -9,7 +9,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '@wherry/harness/control-plane/simulated-cluster';
 import { evaluateClocks } from '../../checks/host/check-clock.ts';
 import type { ClockDifference } from '../../host/clock.ts';
-import { ensureBootstrapObjects } from './bootstrap-objects.ts';
+import { withDefaults } from '../../config/cluster-configuration.ts';
+import { ensureBootstrapObjects, publishRanges } from './bootstrap-objects.ts';
 import { caCertHash } from './ca-cert-hash.ts';
 import { downloadCertificates, generateCertificateKey, uploadCertificates } from './certificates-secret.ts';
 import { discoverClusterInfo } from './discover.ts';
@@ -71,6 +72,14 @@ test('a new host verifies the cluster, and its kubelet and kube-proxy get certif
     signerName: 'kubernetes.io/kube-apiserver-client',
   });
   expect(new X509Certificate(proxy.cert).subject).toBe('CN=system:kube-proxy');
+});
+
+test('a network add-on finds the ranges in kubeadm-config without a YAML parser', async () => {
+  const networking = { podSubnet: 'fd00:1::/56,10.1.0.0/16', serviceSubnet: 'fd00:2::/112,10.2.0.0/16' };
+  await publishRanges(cluster.client, withDefaults({ networking }));
+  const { data } = await cluster.client.resource(configMaps).get('kubeadm-config', { namespace: 'kube-system' });
+  expect(data?.['ClusterConfiguration']).toContain(`podSubnet: ${networking.podSubnet}\n`);
+  expect(data?.['ClusterConfiguration']).toContain(`serviceSubnet: ${networking.serviceSubnet}\n`);
 });
 
 test('a bootstrap token grants only the permissions that a new host needs', async () => {

@@ -1,6 +1,6 @@
 import { joinHostPort } from '@wherry/basics';
 import { RestClient } from '@wherry/client';
-import { ensureBootstrapObjects } from '../../certs/bootstrap/bootstrap-objects.ts';
+import { ensureBootstrapObjects, publishRanges } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { caCertHash } from '../../certs/bootstrap/ca-cert-hash.ts';
 import { generateCertificateKey, uploadCertificates } from '../../certs/bootstrap/certificates-secret.ts';
 import { initInstructions } from '../../certs/bootstrap/join-instructions.ts';
@@ -123,6 +123,7 @@ export async function startFirstControlPlane(paths: ClusterPaths, host: Host, st
   await progress.step('bootstrap token and permissions', async () => {
     const clusterInfoServers = apiserverUrls(host.cluster, apiservers);
     await ensureBootstrapObjects(admin, { clusterInfoServers, caPem, configuration });
+    if (host.cluster.podNetwork.backend === 'none') await publishRanges(admin, host.cluster);
     if (host.cluster.podNetwork.backend === 'wireguard') await allowJoiningWireguard(admin);
     if (host.cluster.announceEndpoint === true) await allowAnnouncing(admin);
     const rights = { usages: bootstrapTokenUsages, groups: [defaultBootstrapTokenGroup] };

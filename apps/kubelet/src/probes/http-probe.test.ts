@@ -5,6 +5,17 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { formatDialError } from './http-probe.ts';
 import { runLifecycleHandler, runProbe } from './run-probe.ts';
 
+/** Responses that Go's client accepts. The first ones are typical of CGI scripts and of `echo ... | nc -l`. */
+const looseResponses: Readonly<Record<string, string>> = {
+  '/line-feeds': 'HTTP/1.1 200 OK\n\nok',
+  '/mixed-line-ends': 'HTTP/1.1 200 OK\r\nContent-Type: text/plain\n\nok',
+  '/more-than-its-length': 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok, and more\n',
+  '/folded-header': 'HTTP/1.1 200 OK\r\nName: one\r\n two\r\n\r\nok',
+  '/length-and-chunks':
+    'HTTP/1.1 200 OK\r\nContent-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n',
+  '/large-header': `HTTP/1.1 200 OK\r\nName: ${'x'.repeat(100_000)}\r\n\r\nok`,
+};
+
 let server: Server;
 let port: number;
 let requested: string[] = [];
@@ -12,6 +23,8 @@ let requested: string[] = [];
 beforeAll(async () => {
   server = createServer(({ url = '' }, response) => {
     requested.push(url);
+    if (url in looseResponses) return void response.socket?.end(looseResponses[url]!);
+    if (url === '/not-http') return void response.socket?.end('ok\n');
     if (url === '/silent') return;
     if (url === '/stalled') return void response.write('half');
     if (url === '/cut') return void response.write('half', () => response.destroy());
@@ -47,6 +60,14 @@ test('redirects to other hosts or without a location are not followed and count 
   expect(await probe('/elsewhere')).toMatchObject({ ok: true, warning: `${warning}moved` });
   expect(await probe('/nowhere')).toMatchObject({ ok: true, warning });
   expect(await probe('/1')).toEqual({ ok: true, message: '' });
+});
+
+test.each(Object.keys(looseResponses))('a probe accepts the response of %s, as in upstream', async (path) => {
+  expect(await probe(path)).toEqual({ ok: true, message: 'ok' });
+});
+
+test('a response without a status line fails the probe', async () => {
+  expect(await probe('/not-http')).toMatchObject({ ok: false });
 });
 
 test('a response that switches the protocol fails the probe', async () => {

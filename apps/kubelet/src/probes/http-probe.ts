@@ -27,6 +27,11 @@ const httpOptions: RequestOptions = {
   defaultPort: 80,
   createConnection: ({ host, port }) => connect(Number(port), String(host)),
 };
+/**
+ * Go's client accepts responses that Node's strict parser rejects, such as lines without a carriage return. The strict
+ * parser protects connections that are shared or forwarded, and that of a probe is neither.
+ */
+const parserOptions: RequestOptions = { insecureHTTPParser: true, maxHeaderSize: 1 << 20 };
 
 interface HttpResponse {
   readonly status: number;
@@ -103,19 +108,24 @@ async function get(
 ): Promise<HttpResponse> {
   const isHttps = url.protocol === 'https:';
   const send = isHttps ? httpsRequest : httpRequest;
-  let hasResponse = false;
+  let received: IncomingMessage | undefined;
   let timer: NodeJS.Timeout | undefined;
   try {
     return await new Promise((resolve, reject) => {
-      const request = send(url, { headers, ...(isHttps ? httpsOptions() : httpOptions) }, (response) => {
-        hasResponse = true;
+      const options = { headers, ...parserOptions, ...(isHttps ? httpsOptions() : httpOptions) };
+      const request = send(url, options, (response) => {
+        received = response;
         readBody(response).then(
           (body) => resolve({ status: response.statusCode ?? 0, location: response.headers.location, body }),
           reject,
         );
       });
-      timer = setTimeout(() => request.destroy(timeoutError(hasResponse)), timerDelayMs(Math.ceil(timeoutMs))).unref();
-      request.on('error', reject);
+      const giveUp = (): void => void request.destroy(timeoutError(received !== undefined));
+      timer = setTimeout(giveUp, timerDelayMs(Math.ceil(timeoutMs))).unref();
+      request.on('error', (error) => {
+        // Bytes after a complete response do not change its result.
+        if (received?.complete !== true) reject(error);
+      });
       // Without this listener, the status code 101 would end the request with neither a response nor an error.
       request.on('upgrade', ({ statusCode = 0 }, socket) => {
         socket.destroy();
@@ -124,7 +134,7 @@ async function get(
       request.end();
     });
   } catch (error) {
-    if (hasResponse)
+    if (received !== undefined)
       throw new ProbeError(`Get "${displayUrl}": reading the body: ${(error as Error).message}`, { cause: error });
     throw new Error(`Get "${displayUrl}": ${formatDialError(error)}`, { cause: error });
   } finally {

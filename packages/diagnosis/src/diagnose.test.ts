@@ -46,6 +46,24 @@ test('a workload that its autoscaler has scaled to zero is only a note, whose re
   expect((await reportWith('False')).findings[0]?.repair).toContain('--replicas=1');
 });
 
+test('a node without a pod network does not hide the fault of the pod that would install one', async () => {
+  const addOn = {
+    ...waitingPod('add-on', { reason: 'ErrImageNeverPull' }),
+    spec: { nodeName: 'n', hostNetwork: true, containers: [{ name: 'app', image: 'network:1' }] },
+  };
+  const findingsWith = async (message: string) => {
+    const conditions = [{ type: 'Ready', status: 'False', message }];
+    const nodes = [{ metadata: { name: 'n', creationTimestamp }, spec: {}, status: { conditions } }];
+    const findings = diagnose(await read({ nodes, pods: [addOn, waitingPod('web', { reason: 'ContainerCreating' })] }));
+    return Object.fromEntries(findings.map(({ chain, repair }) => [chain.at(-1)?.name, repair]));
+  };
+  expect(await findingsWith('container runtime network not ready: NetworkReady=false')).toEqual({
+    'add-on': expect.stringContaining('set image'),
+    n: expect.stringContaining('network add-on'),
+  });
+  expect(await findingsWith('container runtime is down')).toEqual({ n: expect.stringContaining('on the host') });
+});
+
 test('the values of a Secret are in neither the snapshot nor the findings', async () => {
   const message = "couldn't find key pasword in Secret shop/login";
   const secret = {

@@ -23,7 +23,7 @@ export function describeNotExamined(snapshot: Snapshot, about?: ObjectRef): stri
   const pods = new Set([...view.list('Pod').filter(isAsked), ...services.flatMap((one) => podsOfService(view, one))]);
   const containers = listNames([...new Set([...pods].flatMap((pod) => unsimulatedContainers(view, pod)))]);
   const fields = listNames([...new Set([...pods].flatMap((pod) => unsimulatedFields(view, pod)))]);
-  const ports = listNames(services.flatMap((service) => unconfirmedPorts(view, service)));
+  const ports = listNames([...new Set(services.flatMap((service) => unconfirmedPorts(view, service)))]);
   const parts: string[] = [];
   if (containers) parts.push(`programs that are not simulated, or only in part: ${containers}`);
   if (fields) parts.push(`fields that are not simulated: ${fields}`);

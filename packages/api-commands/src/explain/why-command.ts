@@ -186,6 +186,7 @@ async function examineConnection(invocation: Why): Promise<Result> {
     ...explainConnection(snapshot, { from, to: given.to }),
     notExamined: [
       ...describeNotExamined(snapshot, { kind: 'Service', name, namespace }),
+      'the policies that a network add-on or a service mesh has in its own resources',
       'the network itself, and whether the program listens: no packet was sent',
     ],
   };

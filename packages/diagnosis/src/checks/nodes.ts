@@ -1,4 +1,4 @@
-import type { Node } from '@wherry/api';
+import type { Node, Pod } from '@wherry/api';
 import { readyCondition } from '@wherry/api/pod-logic';
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
@@ -35,11 +35,21 @@ export function isNodeLost(view: ClusterView, node: Node): boolean {
   return ready === 'Unknown' || (ready !== 'True' && view.ageMs(node.metadata.creationTimestamp) > joinMs);
 }
 
+/** A pod in the host's network runs without a pod network, and may be the add-on that fails to install one. */
+export function isStoppedByNode(view: ClusterView, pod: Pod, node: Node): boolean {
+  return isNodeLost(view, node) && !(pod.spec.hostNetwork === true && lacksPodNetwork(node));
+}
+
 /** Formats the advice for the volumes of a lost node. Two nodes that write to one volume can destroy its data. */
 export function releaseVolumesCommands(nodeName: string): string {
   const taint = 'node.kubernetes.io/out-of-service=nodeshutdown:NoExecute';
   const condition = 'Release the volumes only if the host is certainly switched off.';
   return irreversible(condition, kubectl(undefined, 'taint', 'node', nodeName, taint));
+}
+
+function lacksPodNetwork(node: Node): boolean {
+  const { status, message = '' } = readyCondition(node) ?? {};
+  return status === 'False' && message.startsWith('container runtime network not ready');
 }
 
 function explainLostNode(view: ClusterView, node: Node): Fault {
@@ -49,12 +59,10 @@ function explainLostNode(view: ClusterView, node: Node): Fault {
   const evidence = [`Its condition Ready has been ${status ?? 'missing'} for ${since}: ${sentence(message)}`];
   if (status === 'False') {
     const cause = `${titleOf(node)} is not ready. Its kubelet reports: ${sentence(message)}`;
-    return faultOf(node, {
-      reason: 'NodeNotReady',
-      cause,
-      evidence,
-      repair: adviceCommands(node, 'Correct this on the host'),
-    });
+    const advice = lacksPodNetwork(node)
+      ? 'If the cluster needs a network add-on, install it or repair its pod on this node'
+      : 'Correct this on the host';
+    return faultOf(node, { reason: 'NodeNotReady', cause, evidence, repair: adviceCommands(node, advice) });
   }
   const cause = `${titleOf(node)} has stopped reporting. Its host is off or cut off, or its kubelet does not run.`;
   const volumes = node.status?.volumesAttached?.length ?? 0;

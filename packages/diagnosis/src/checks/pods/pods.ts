@@ -13,7 +13,7 @@ import { checkConfiguration } from './configuration.ts';
 import { checkCrashes } from './crashes.ts';
 import { checkHangingHooks } from './hooks.ts';
 import { checkImages, findDamagedImage } from './images.ts';
-import { isNodeLost } from '../nodes.ts';
+import { isStoppedByNode } from '../nodes.ts';
 import { checkPodCertificates } from './pod-certificates.ts';
 import { blocksItsReplacement, containersOf, isFailureCurrent } from '../pod-state.ts';
 import { checkImpossibleProbes, checkReadinessProbes } from './probes.ts';
@@ -30,7 +30,7 @@ const startMs = 600_000;
 export function* checkPods(view: ClusterView): Iterable<Observation> {
   for (const pod of view.list('Pod')) {
     const node = view.get('Node', pod.spec.nodeName ?? '');
-    if (node !== undefined && isNodeLost(view, node) && !isPodTerminal(pod)) yield symptomOf(pod, node);
+    if (node !== undefined && isStoppedByNode(view, pod, node) && !isPodTerminal(pod)) yield symptomOf(pod, node);
     else if (pod.metadata.deletionTimestamp !== undefined || pod.status?.phase === 'Succeeded') continue;
     // The new template may have repaired the fault of the pod.
     else if (blocksItsReplacement(view, pod)) continue;

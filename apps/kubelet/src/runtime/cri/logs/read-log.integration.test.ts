@@ -57,6 +57,20 @@ test('the tail of any log has its last whole lines, wherever it was rotated', as
   await fc.assert(property, { seed: 1, numRuns: 60 });
 });
 
+test.each([
+  { follow: false, expected: 'two\nthree\n' },
+  { follow: true, expected: 'two\nthree\nfour\n' },
+])('a tail includes later lines only if it is followed: $follow', async ({ follow, expected }) => {
+  writeFileSync(path, entry('one') + entry('two') + entry('three'));
+  const options = { ...wholeLog, tailLines: 2, follow };
+  let output = '';
+  for await (const chunk of readLog(path, options, async () => false, new AbortController().signal)) {
+    if (output === '') appendFileSync(path, entry('four'));
+    output += chunk.toString();
+  }
+  expect(output).toBe(expected);
+});
+
 test('damaged entries are skipped, and a last line needs no end', async () => {
   writeFileSync(path, `${entry('one')}\0\0garbage\n\n${entry('two', 'F', 'stderr')}${entry('thr', 'P')}`);
   expect(await read()).toBe('one\ntwo\nthr');

@@ -31,6 +31,8 @@ export async function* readLog(
   const start = tailLines === undefined ? undefined : await findTail(files, tailLines);
   const parser = new LogParser(options);
   let left = options.limitBytes ?? Number.POSITIVE_INFINITY;
+  // The log can grow while it is read.
+  let linesLeft = follow ? undefined : tailLines;
   let idleReads = 0;
   const waitForMore = async (): Promise<boolean> => {
     const mayGrow = follow && (idleReads++ % readsPerStatus !== 0 || (await isRunning()));
@@ -39,11 +41,26 @@ export async function* readLog(
     return mayGrow && !signal.aborted;
   };
   for await (const chunk of readFrom(path, start ?? { path: files[0] ?? path, offset: 0 }, waitForMore)) {
-    const data = parser.push(chunk);
+    let data = parser.push(chunk);
+    if (linesLeft !== undefined) {
+      const taken = firstLines(data, linesLeft);
+      data = taken.data;
+      linesLeft -= taken.lines;
+    }
     if (data.length > 0) yield left < data.length ? data.subarray(0, left) : data;
     left -= data.length;
-    if (left <= 0 || signal.aborted) return;
+    if (left <= 0 || linesLeft === 0 || signal.aborted) return;
   }
+}
+
+/** Cuts the data after at most `maxLines` lines, and counts the complete lines that remain. */
+function firstLines(data: Buffer, maxLines: number): { data: Buffer; lines: number } {
+  let end = 0;
+  for (let lines = 0; lines < maxLines; lines++) {
+    end = data.indexOf(newline, end) + 1;
+    if (end === 0) return { data, lines };
+  }
+  return { data: data.subarray(0, end), lines: maxLines };
 }
 
 /** @param waitForMore called at the end of the newest file. If it returns false, the log is read one last time. */

@@ -30,6 +30,18 @@ test('an add-on gives a warning if containerd would not find its plugins', () =>
   ]);
 });
 
+test('an installed add-on other than Flannel does not need the bridge plugin', () => {
+  const hasFiles =
+    (...paths: string[]) =>
+    (path: string) =>
+      paths.includes(path);
+  const calico = hasFiles('/opt/cni/bin/calico', '/opt/cni/bin/loopback');
+  expect(checkCniPlugins(containerd('/opt/cni/bin'), 'none', calico, ['calico'])).toMatchObject([
+    { ok: true, found: 'in /opt/cni/bin' },
+  ]);
+  expect(checkCniPlugins(docker, 'none', hasFiles('/opt/cni/bin/flannel'), ['flannel'])).toMatchObject([{ ok: false }]);
+});
+
 test('containerd needs ctr, and a setting on a host that cannot lower OOM scores', () => {
   const check = (ctr: boolean, canLower: boolean) =>
     checkCri(containerd('').cri, { programs: { ctr } } as unknown as HostFacts, canLower);

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { usualPluginFolders } from '@wherry/cni';
+import { readNetwork, usualConfigurationFolder, usualPluginFolders } from '@wherry/cni';
 import type { CriProperties } from '@wherry/grpc/cri';
 import type { PodNetworkBackend } from '../../config/cluster-configuration.ts';
 import type { Finding } from '../../host/finding.ts';
@@ -47,11 +47,22 @@ export function checkCri(
   };
 }
 
-/** Checks that the runtime finds the CNI plugins that the pod network needs. Docker needs none for the built-in one. */
+/** Returns the plugins of the host's CNI configuration, or undefined if no add-on has installed a usable one. */
+export async function findConfiguredPlugins(): Promise<string[] | undefined> {
+  // The condition Ready of the node reports a missing or invalid configuration.
+  const network = await readNetwork(usualConfigurationFolder, usualPluginFolders).catch(() => undefined);
+  return network?.plugins.map(({ type }) => type);
+}
+
+/**
+ * Checks that the runtime finds the CNI plugins that the pod network needs. Docker needs none for the built-in one.
+ * @param configured the plugins of the network add-on. Until one is installed, the check assumes Flannel.
+ */
 export function checkCniPlugins(
   runtime: RuntimeFacts,
   backend: PodNetworkBackend,
   exists: (path: string) => boolean = existsSync,
+  configured: readonly string[] = ['flannel'],
 ): Finding[] {
   const isCri = 'cri' in runtime;
   if (!runtime.answers || (!isCri && backend !== 'none')) return [];
@@ -62,10 +73,10 @@ export function checkCniPlugins(
     crio
       ? `add "${folder}" to plugin_dirs of [crio.network] in /etc/crio/crio.conf.d, and restart CRI-O`
       : `set bin_dir = "${folder}" for CNI in ${configuration}, and restart containerd`;
-  const hasPlugin = (folder: string, name = 'bridge'): boolean => exists(join(folder, name));
-  const missing = ['bridge', 'host-local', 'loopback'].filter(
-    (name) => !folders.some((folder) => hasPlugin(folder, name)),
-  );
+  const usesBridge = backend !== 'none' || configured.includes('flannel');
+  const needed = usesBridge ? ['bridge', 'host-local', 'loopback'] : [...configured, ...(isCri ? ['loopback'] : [])];
+  const hasPlugin = (folder: string, name = needed[0]!): boolean => exists(join(folder, name));
+  const missing = needed.filter((name) => !folders.some((folder) => hasPlugin(folder, name)));
   if (backend === 'none' && !folders.includes(addOnFolder)) {
     const problem = `${crio ? 'CRI-O' : 'containerd'} looks for plugins in ${folders.join(', ')}, but Flannel and Calico install theirs in ${addOnFolder}`;
     const remedy = `copy the plugins to ${addOnFolder}, ${setFolder(addOnFolder)}`;
@@ -73,8 +84,8 @@ export function checkCniPlugins(
   }
   if (missing.length === 0)
     return [{ check, ok: true, fatal: true, found: `in ${folders.filter((folder) => hasPlugin(folder)).join(', ')}` }];
-  const elsewhere = usualPluginFolders.find((folder) => !folders.includes(folder) && hasPlugin(folder));
-  const effect = backend === 'none' ? 'Flannel needs them' : 'pods cannot be connected';
+  const elsewhere = usualPluginFolders.find((folder) => !folders.includes(folder) && hasPlugin(folder, missing[0]));
+  const effect = backend === 'none' && usesBridge ? 'Flannel needs them' : 'pods cannot be connected';
   const problem = `${folders.join(', ')} lacks the plugins ${missing.join(', ')}: ${effect}`;
   const remedy =
     elsewhere === undefined

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import type { Host } from '../../config/host.ts';
 import { asWarning, type Finding } from '../../host/finding.ts';
@@ -9,7 +10,7 @@ import { checkNodeLinks } from '../network/check-node-link.ts';
 import { checkDockerForwarding } from '../network/docker-forwarding.ts';
 import { checkApiSegment } from './check-api-address.ts';
 import { checkTimeSync } from './check-clock.ts';
-import { checkCniPlugins } from './check-cri.ts';
+import { checkCniPlugins, findConfiguredPlugins } from './check-cri.ts';
 import { checkDiskSpeed } from './check-disk-speed.ts';
 import { checkFirewall } from './check-firewall.ts';
 import { checkRanges, gatherRoutes } from './check-ranges.ts';
@@ -49,7 +50,7 @@ export async function checkMachineForCluster(
     ...withRaspberryPiRemedies(await checkNetworkSupport(cluster)),
     ...(cluster.podNetwork.backend === 'wireguard' ? withContainerRemedies(await checkWireguard()) : []),
     ...(host.role === 'control-plane' ? await checkApiSegment(cluster) : []),
-    ...checkCniPlugins(engine, cluster.podNetwork.backend),
+    ...checkCniPlugins(engine, cluster.podNetwork.backend, existsSync, await findConfiguredPlugins()),
     // A VPN comes and goes, and released versions set up hosts with such routes.
     ...checkRanges(cluster, await gatherRoutes(familiesOf(cluster.networking))).map(asWarning),
     ...(await checkNodeLinks(host)),

@@ -116,7 +116,7 @@ function awaitedByWorkload(workload: KubeObject): Wait {
 }
 
 const goodTypes =
-  /(Ready|Available|Established|Synced|Healthy|Accepted|Programmed|Reconciled|Succeeded|ResolvedRefs|ScalingActive|AbleToScale)$/;
+  /(Ready|Available|Established|Synced|Healthy|Accepted|Programmed|Reconciled|^Scheduled|Succeeded|ResolvedRefs|ScalingActive|AbleToScale)$/;
 const badTypes = /(Degraded|Stalled|Failed|Failure|Error|Denied|Reconciling|NotReady)$/;
 const badPhases =
   /pending|fail|error|degraded|unknown|unavailable|released|lost|unhealthy|not.?ready|(provision|creat|initializ|progress|wait|start|updat)ing/i;

@@ -69,6 +69,16 @@ const states = (ready: string): string[] =>
 
 test.runIf(hasAddOn)('the nodes become ready when a DaemonSet has installed the network', async () => {
   expect(await nodeStates()).toEqual(states('False'));
+  const published = await cluster.first.kubectl([
+    'get',
+    'configmap',
+    'kubeadm-config',
+    '-n',
+    'kube-system',
+    '-o',
+    'yaml',
+  ]);
+  expect(published).toContain('podSubnet: 10.244.0.0/16');
   await installAddOn();
   await eventually(async () => expect(await nodeStates()).toEqual(states('True')), 240_000);
   await cluster.ready('kube-system', 'app=network', 3);

@@ -119,3 +119,19 @@
   healthy: { phase: Completed, progress: { itemsBackedUp: 21, totalItems: 21 } }
   broken: { phase: FailedValidation, validationErrors: [the location is unavailable] }
   reported: FailedValidation
+
+- apiVersion: work.karmada.io/v1alpha2
+  kind: ResourceBinding
+  fault: its policy names a cluster that does not exist
+  healthy:
+    conditions:
+      - { type: Scheduled, status: 'True', reason: Success }
+      - { type: FullyApplied, status: 'True', reason: FullyAppliedSuccess }
+  broken:
+    conditions:
+      - { type: Scheduled, status: 'False', reason: NoClusterFit, message: no cluster matches }
+      - { type: FullyApplied, status: 'False', reason: FullyAppliedFailed, message: nothing was applied }
+  reported: no cluster matches
+  child: # It is in another cluster than the resource.
+    labels: { karmada.io/managed: 'true' }
+    annotations: { resourcebinding.karmada.io/name: shop, resourcebinding.karmada.io/namespace: default }

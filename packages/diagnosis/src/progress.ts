@@ -119,7 +119,7 @@ const goodTypes =
   /(Ready|Available|Established|Synced|Healthy|Accepted|Programmed|Reconciled|^Scheduled|Succeeded|ResolvedRefs|ScalingActive|AbleToScale)$/;
 const badTypes = /(Degraded|Stalled|Failed|Failure|Error|Denied|Reconciling|NotReady)$/;
 const badPhases =
-  /pending|fail|error|degraded|unknown|unavailable|released|lost|unhealthy|not.?ready|(provision|creat|initializ|progress|wait|start|updat)ing/i;
+  /pending|fail|error|degraded|unknown|unavailable|exceeded|released|lost|unhealthy|not.?ready|(provision|creat|initializ|progress|wait|start|updat)ing/i;
 
 /** Reads the conditions and the phase of any kind. The fields of a custom resource can have any type. */
 function reportedState(object: KubeObject): Wait {

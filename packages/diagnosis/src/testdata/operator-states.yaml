@@ -135,3 +135,10 @@
   child: # It is in another cluster than the resource.
     labels: { karmada.io/managed: 'true' }
     annotations: { resourcebinding.karmada.io/name: shop, resourcebinding.karmada.io/namespace: default }
+
+- apiVersion: iam.kubesphere.io/v1beta1
+  kind: User
+  fault: too many wrong passwords
+  healthy: { state: Active }
+  broken: { state: AuthLimitExceeded, reason: ten logins have failed }
+  reported: AuthLimitExceeded

@@ -12,7 +12,7 @@ const near = (app: string) => ({
   requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: hostname, labelSelector: { matchLabels: { app } } }],
 });
 
-type Lists = Omit<ClusterObjects, 'disks'>;
+type Lists = Omit<ClusterObjects, 'disks' | 'statefulSets'>;
 type Scene = { -readonly [Kind in keyof Lists]: Lists[Kind][number][] } & Pick<ClusterObjects, 'disks'>;
 
 /** The pod db and its claim are on the node a, and the pod web is on b. */

@@ -129,7 +129,8 @@ function reportedState(object: KubeObject): Wait {
   const status = (object as { status?: Fields }).status ?? {};
   const conditions = [status, ...listOf(status['parents'])].flatMap((one) => listOf(one['conditions']));
   // A condition such as Reconciling or Stalled often comes first, but the error is in the one that is False.
-  for (const one of [...conditions.filter((other) => other['status'] === 'False'), ...conditions]) {
+  const falseFirst = conditions.toSorted((a, b) => Number(b['status'] === 'False') - Number(a['status'] === 'False'));
+  for (const one of falseFirst) {
     const type = textOf(one['type']);
     const value = textOf(one['status']);
     const detail = textOf(one['message']) || textOf(one['reason']);

@@ -74,7 +74,8 @@ export function checkCniPlugins(
       ? `add "${folder}" to plugin_dirs of [crio.network] in /etc/crio/crio.conf.d, and restart CRI-O`
       : `set bin_dir = "${folder}" for CNI in ${configuration}, and restart containerd`;
   const usesBridge = backend !== 'none' || configured.includes('flannel');
-  const needed = usesBridge ? ['bridge', 'host-local', 'loopback'] : [...configured, ...(isCri ? ['loopback'] : [])];
+  const needed = usesBridge ? ['bridge', 'host-local', 'loopback'] : [...configured];
+  if (isCri && !needed.includes('loopback')) needed.push('loopback');
   const hasPlugin = (folder: string, name = needed[0]!): boolean => exists(join(folder, name));
   const missing = needed.filter((name) => !folders.some((folder) => hasPlugin(folder, name)));
   if (backend === 'none' && !folders.includes(addOnFolder)) {

@@ -8,7 +8,8 @@ const ssh = ['ssh:openssh-client', 'sshd', 'sudo'];
 const virtualHosts = 'apps/wherry/src/life-cycle/{named-clusters,virtual-hosts}';
 const volumeMoves = [
   'apps/wherry/src/{life-cycle/volume-moves,commands/volume}',
-  'apps/kubelet/src/volumes/{move,copy}',
+  'apps/kubelet/src/volumes/move',
+  'packages/folder-copy',
 ];
 const overSsh = ['apps/wherry/src/life-cycle/remote-hosts', 'deploy/install.sh', 'scripts/tarball'];
 const upgrade = ['apps/wherry/src/{life-cycle/upgrade,config,daemons}', 'apps/{wherry,kubelet,apiserver}'];

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { ignoreMissing } from '@wherry/basics';
 import type { Logger } from './logger.ts';
 
 /**
@@ -6,12 +7,6 @@ import type { Logger } from './logger.ts';
  * content, so opening a pipe or a device has no effect.
  */
 export const pathOnly = 0o10000000;
-
-/** Handles the rejection of a file operation. Returns undefined if the file does not exist. */
-export function ignoreMissing(error: NodeJS.ErrnoException): undefined {
-  if (error.code === 'ENOENT') return undefined;
-  throw error;
-}
 
 /**
  * Reads a JSON file that the kubelet can rebuild. Returns undefined if the file is missing or damaged.

@@ -5,6 +5,7 @@ export * from './concurrency-limit.ts';
 export * from './download.ts';
 export * from './duration.ts';
 export { generateName } from './generate-name.ts';
+export { ignoreMissing } from './ignore-missing.ts';
 export * from './ip.ts';
 export { LruCache } from './lru-cache.ts';
 export * from './pem-file.ts';

@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir, readFile, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { flushFolder } from '@wherry/basics';
-import { ignoreMissing } from '../files.ts';
+import { flushFolder, ignoreMissing } from '@wherry/basics';
 import { checkValidAt, isValidAt, parseCertificate, type CertificateWithKey } from './certificate-with-key.ts';
 
 /** Number of certificates to keep, including the current one. An old one can replace a damaged one. */

@@ -2,8 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { type Container, type Pod, podQosClass } from '@wherry/api';
 import { quantityValue } from '@wherry/apimachinery';
-import { runProgram } from '@wherry/basics';
-import { ignoreMissing } from '../files.ts';
+import { ignoreMissing, runProgram } from '@wherry/basics';
 import { isCritical } from '../pod/state/pod-properties.ts';
 
 /** The kernel rounds limits to pages, and this is the largest size of a page. */

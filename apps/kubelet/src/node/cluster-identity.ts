@@ -2,7 +2,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Pod } from '@wherry/api';
 import type { KubeList, StoreIdentity } from '@wherry/apimachinery';
-import { shellWord, writeFileAtomically } from '@wherry/basics';
+import { ignoreMissing, shellWord, writeFileAtomically } from '@wherry/basics';
 import {
   type AskOtherServers,
   readClusterUid,
@@ -10,7 +10,7 @@ import {
   readStoreIdentity,
   type ServerReader,
 } from '@wherry/client';
-import { ignoreMissing, readRecord } from '../files.ts';
+import { readRecord } from '../files.ts';
 import type { Logger } from '../logger.ts';
 import { inspectAll, type RuntimeReader } from '../runtime/inspect-all.ts';
 import { isSuccessor, type OwnStore } from './own-store.ts';

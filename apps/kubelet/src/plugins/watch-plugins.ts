@@ -1,8 +1,7 @@
 import { watch } from 'node:fs';
 import { lstat, mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pause } from '@wherry/basics';
-import { ignoreMissing } from '../files.ts';
+import { ignoreMissing, pause } from '@wherry/basics';
 import type { Logger } from '../logger.ts';
 import { alignedDelayMs } from '../timers.ts';
 import type { PluginHandlers } from './plugin-handler.ts';

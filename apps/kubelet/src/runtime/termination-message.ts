@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises';
-import { ignoreMissing } from '../files.ts';
+import { ignoreMissing } from '@wherry/basics';
 import { containerLabels } from './labels.ts';
 import { isConnectionError } from './runtime-error.ts';
 

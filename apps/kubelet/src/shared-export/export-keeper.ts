@@ -11,10 +11,9 @@ import {
   validAddresses,
 } from '@wherry/api/shared-export';
 import { deepEqual } from '@wherry/apimachinery';
-import { pause, writeFileAtomically } from '@wherry/basics';
+import { ignoreMissing, pause, writeFileAtomically } from '@wherry/basics';
 import { Informer, type RestClient } from '@wherry/client';
 import { NfsExport } from '@wherry/host/nfs-export';
-import { ignoreMissing } from '../files.ts';
 import type { Logger } from '../logger.ts';
 import type { NetworkSettings } from '../network/bridge/network-settings.ts';
 import { clientsOf, guardOf } from './export-plan.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { flushFolder, type ProgramError, runProgram } from '@wherry/basics';
+import { flushFolder, ignoreMissing, type ProgramError, runProgram } from '@wherry/basics';
 import { checkOnlyRootCanWrite, readMountTable } from '@wherry/host';
 import {
   exportPathEnd,
@@ -10,7 +10,6 @@ import {
   NfsExport,
   recordExportedFolder,
 } from '@wherry/host/nfs-export';
-import { ignoreMissing } from '../files.ts';
 
 export interface ServedFolder {
   readonly rootDir: string;

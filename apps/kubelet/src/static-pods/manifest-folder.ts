@@ -3,9 +3,8 @@ import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pod } from '@wherry/api';
 import { deepEqual } from '@wherry/apimachinery';
-import { readTextFile, writeFileAtomically } from '@wherry/basics';
+import { ignoreMissing, readTextFile, writeFileAtomically } from '@wherry/basics';
 import { checkOnlyRootCanWrite } from '@wherry/host';
-import { ignoreMissing } from '../files.ts';
 import { fullName } from '../pod/state/pod-properties.ts';
 
 export interface ManifestFolderOptions {

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Node, PersistentVolume, Volume } from '@wherry/api';
-import { ignoreMissing } from '../files.ts';
+import { ignoreMissing } from '@wherry/basics';
 import type { Plugin } from '../plugins/plugin-handler.ts';
 import type { CsiVolumes } from './csi/csi-volumes.ts';
 import type { CsiOptions } from './csi-options.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { stat, mkdir, realpath } from 'node:fs/promises';
 import { localPath, volumeAnnotations, type PersistentVolume, type Volume } from '@wherry/api';
-import { ignoreMissing } from '../files.ts';
+import { ignoreMissing } from '@wherry/basics';
 import type { Logger } from '../logger.ts';
 import { growFilesystem, mountDevice } from './disk/device-filesystem.ts';
 import { isMounted } from './disk/mounts.ts';

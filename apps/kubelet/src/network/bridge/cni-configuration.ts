@@ -1,9 +1,8 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { parseIp, writeFileAtomically } from '@wherry/basics';
+import { ignoreMissing, parseIp, writeFileAtomically } from '@wherry/basics';
 import { builtInConfigurationFile, parseNetwork, type PluginConfiguration } from '@wherry/cni';
-import { ignoreMissing } from '../../files.ts';
 import type { Logger } from '../../logger.ts';
 import type { ExistingSandbox } from '../existing-sandboxes.ts';
 import { podNetworkNames } from './pod-network-names.ts';

@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { runProgram, writeFileAtomically } from '@wherry/basics';
-import { ignoreMissing } from '../../files.ts';
+import { ignoreMissing, runProgram, writeFileAtomically } from '@wherry/basics';
 import type { Logger } from '../../logger.ts';
 
 /** A section of its own leaves the owner's list `unmanaged-devices` alone. */

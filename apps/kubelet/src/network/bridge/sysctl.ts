@@ -1,8 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runProgram } from '@wherry/basics';
-import { ignoreMissing } from '../../files.ts';
+import { ignoreMissing, runProgram } from '@wherry/basics';
 import type { Logger } from '../../logger.ts';
 import { podNetworkNames } from './pod-network-names.ts';
 

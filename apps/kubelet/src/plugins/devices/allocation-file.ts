@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { PodStatus } from '@wherry/api';
+import { ignoreMissing } from '@wherry/basics';
 import type { ContainerAllocation } from '@wherry/grpc/kubelet-plugins/devices';
-import { ignoreMissing } from '../../files.ts';
 
 /** The devices of one resource that a container has received. */
 export interface DeviceAllocation {

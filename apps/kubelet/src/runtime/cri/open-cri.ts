@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { ignoreMissing } from '@wherry/basics';
 import { type Cri, type CriProperties, readCriProperties } from '@wherry/grpc/cri';
-import { ignoreMissing } from '../../files.ts';
 import type { Logger } from '../../logger.ts';
 import type { RuntimeOptions } from '../container-config.ts';
 import type { ContainerRuntime, RuntimeInfo } from '../container-runtime.ts';

@@ -1,7 +1,8 @@
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { uniqueVolumeName } from '@wherry/api';
-import { ignoreMissing, readRecord } from '../../files.ts';
+import { ignoreMissing } from '@wherry/basics';
+import { readRecord } from '../../files.ts';
 import type { Logger } from '../../logger.ts';
 import { findCsiFolders } from '../disk/pod-paths.ts';
 import { stagingPathOf } from './pod-volume.ts';

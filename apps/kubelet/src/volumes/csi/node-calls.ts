@@ -1,8 +1,8 @@
 import { lstat, mkdir, rm, rmdir, unlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { CSIDriverSpec } from '@wherry/api';
+import { ignoreMissing } from '@wherry/basics';
 import { GrpcError, type GrpcStatus, ignoreNotFound } from '@wherry/grpc';
-import { ignoreMissing } from '../../files.ts';
 import type { CsiOptions } from '../csi-options.ts';
 import { isMounted, mountsBelow } from '../disk/mounts.ts';
 import { setVolumeGroup } from '../disk/volume-group.ts';

@@ -1,8 +1,7 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { uniqueVolumeName } from '@wherry/api';
-import { writeFileAtomically } from '@wherry/basics';
-import { ignoreMissing } from '../../files.ts';
+import { ignoreMissing, writeFileAtomically } from '@wherry/basics';
 import type { Logger } from '../../logger.ts';
 import { csiStateFolder } from '../disk/pod-paths.ts';
 import { sha256 } from './pod-volume.ts';

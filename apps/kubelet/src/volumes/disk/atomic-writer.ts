@@ -12,7 +12,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { ignoreMissing } from '../../files.ts';
+import { ignoreMissing } from '@wherry/basics';
 
 export interface VolumeFile {
   readonly data: Buffer;

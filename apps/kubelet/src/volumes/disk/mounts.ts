@@ -1,8 +1,7 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { runProgram } from '@wherry/basics';
+import { ignoreMissing, runProgram } from '@wherry/basics';
 import { parseMountTable, supportsTmpfsNoswap } from '@wherry/host';
-import { ignoreMissing } from '../../files.ts';
 import { hasSeLinux } from './selinux-labels.ts';
 import { VolumeError } from './volume-error.ts';
 

@@ -14,7 +14,8 @@ import {
 } from 'node:fs/promises';
 import { constants as system } from 'node:os';
 import { dirname } from 'node:path';
-import { ignoreMissing, pathOnly } from '../../files.ts';
+import { ignoreMissing } from '@wherry/basics';
+import { pathOnly } from '../../files.ts';
 import { isMounted, mount, unmount } from './mounts.ts';
 import { VolumeError } from './volume-error.ts';
 

@@ -1,7 +1,8 @@
 import { constants } from 'node:fs';
 import { chmod, chown, lstat, open, readdir, type FileHandle } from 'node:fs/promises';
 import type { Pod } from '@wherry/api';
-import { pathOnly, ignoreMissing } from '../../files.ts';
+import { ignoreMissing } from '@wherry/basics';
+import { pathOnly } from '../../files.ts';
 import type { Logger } from '../../logger.ts';
 
 type GroupPolicy = NonNullable<Pod['spec']['securityContext']>['fsGroupChangePolicy'];

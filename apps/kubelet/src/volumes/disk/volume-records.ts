@@ -8,9 +8,8 @@ import {
   type VolumeFolder,
   type VolumeRecord,
 } from '@wherry/api';
-import { isTemporaryName, writeFileAtomically } from '@wherry/basics';
+import { ignoreMissing, isTemporaryName, writeFileAtomically } from '@wherry/basics';
 import { readFileIfPresent } from '@wherry/pki/files';
-import { ignoreMissing } from '../../files.ts';
 import type { Logger } from '../../logger.ts';
 
 export type RecordedFolder = VolumeRecord & Pick<VolumeFolder, 'arrivalTime'>;

@@ -12,8 +12,7 @@ import {
 } from '@wherry/api';
 import { isStaleFolder } from '@wherry/api/volume-copies';
 import { isForbidden, isNotFound } from '@wherry/apimachinery';
-import { poll, retry } from '@wherry/basics';
-import { ignoreMissing } from '../../files.ts';
+import { ignoreMissing, poll, retry } from '@wherry/basics';
 import { VolumeRecords } from '../disk/volume-records.ts';
 import { LatestRun } from './latest-run.ts';
 import type { MoverOptions, TaskCall } from './move-context.ts';

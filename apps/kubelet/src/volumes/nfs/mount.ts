@@ -2,7 +2,7 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import type { Volume } from '@wherry/api';
-import { ignoreMissing } from '../../files.ts';
+import { ignoreMissing } from '@wherry/basics';
 import { isMounted, mountsBelow } from '../disk/mounts.ts';
 import { VolumeError } from '../disk/volume-error.ts';
 import { outputOf, runOnNfs } from './run-on-nfs.ts';

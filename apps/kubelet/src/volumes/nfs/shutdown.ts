@@ -1,8 +1,7 @@
 import { realpath, writeFile } from 'node:fs/promises';
 import { relative } from 'node:path';
-import { poll } from '@wherry/basics';
+import { ignoreMissing, poll } from '@wherry/basics';
 import { readMountTable, type MountEntry } from '@wherry/host';
-import { ignoreMissing } from '../../files.ts';
 import type { Logger } from '../../logger.ts';
 import { isMounted } from '../disk/mounts.ts';
 import { detachFlags } from './mount.ts';

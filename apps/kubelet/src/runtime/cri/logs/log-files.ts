@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { ignoreMissing } from '../../../files.ts';
+import { ignoreMissing } from '@wherry/basics';
 import type { NodeContainerSettings } from '../../container-config.ts';
 import { removeIfEmpty } from '../../pod-logs.ts';
 

@@ -1,7 +1,6 @@
 import { statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { pause } from '@wherry/basics';
-import { ignoreMissing } from '../../../files.ts';
+import { ignoreMissing, pause } from '@wherry/basics';
 import type { LogOptions } from '../../container-runtime.ts';
 import { logFiles } from './log-files.ts';
 import { LogParser, maxHeaderBytes, newline, parseHeader } from './log-parser.ts';

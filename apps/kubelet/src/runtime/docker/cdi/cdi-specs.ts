@@ -1,8 +1,8 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isMap } from '@wherry/apimachinery';
+import { ignoreMissing } from '@wherry/basics';
 import { manifestDocuments } from '@wherry/client/manifests';
-import { ignoreMissing } from '../../../files.ts';
 import { DeviceError } from '../../runtime-error.ts';
 
 /** A file of the Container Device Interface. Its edits are checked when a container needs them. */

@@ -1,11 +1,12 @@
 import { realpath } from 'node:fs/promises';
-import { mountsBelow } from '../disk/mounts.ts';
+import { readMountTable } from '@wherry/host';
 import { readRecords, runGroup } from './process-group.ts';
 
 export interface Entry {
   /** The path below the folder, with one character for each byte. */
   readonly path: string;
   readonly isFile: boolean;
+  readonly isSymbolicLink: boolean;
   /** The number of hard links, which is 1 for a directory. */
   readonly links: number;
   readonly sizeBytes: number;
@@ -19,6 +20,8 @@ interface Ancestor {
   readonly renamedMs: number;
 }
 
+/** rsync's limit is 4,096 bytes, which includes the names of its temporary files. */
+const maxPathBytes = 4000;
 const format = '%d %y %n %s %b %C@/%P\\0';
 const changedMeanwhile = {
   codes: [1],
@@ -35,7 +38,7 @@ export async function scanFolder(
   visit: (entry: Entry) => void | Promise<void>,
 ): Promise<void> {
   const root = await realpath(path);
-  const mount = (await mountsBelow(root)).find((point) => point !== root);
+  const mount = readMountTable().find((one) => one.path.startsWith(`${root}/`))?.path;
   if (mount !== undefined)
     throw new Error(`a file system is mounted inside the volume, at ${JSON.stringify(mount)}: unmount it first`);
 
@@ -49,6 +52,12 @@ export async function scanFolder(
       }
     },
   });
+}
+
+export function checkPathLength({ path }: Entry): void {
+  if (path.length <= maxPathBytes) return;
+  const start = JSON.stringify(Buffer.from(path.slice(0, 100), 'latin1').toString());
+  throw new Error(`the path that starts with ${start} is longer than ${maxPathBytes} bytes: shorten or remove it`);
 }
 
 function parseEntry(record: string, ancestors: Ancestor[]): Entry {
@@ -66,6 +75,7 @@ function parseEntry(record: string, ancestors: Ancestor[]): Entry {
   return {
     path: record.slice(slash + 1),
     isFile: type === 'f',
+    isSymbolicLink: type === 'l',
     links: type === 'd' ? 1 : Math.max(1, Number(links)),
     sizeBytes: Number(size),
     diskBytes: 512 * Number(blocks),

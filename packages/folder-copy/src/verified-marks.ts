@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ignoreMissing } from '../../files.ts';
+import { ignoreMissing } from '@wherry/basics';
 
 /** A file is verified and flushed if it has changed on neither node since the mark of that node. */
 export interface VerifiedMarks {

@@ -6,7 +6,7 @@ const packages = { rsync: 'rsync', find: 'findutils', sync: 'coreutils' };
 const notFoundCode = 127;
 const maxRecordLength = 64 * 1024;
 
-// The kernel closes the other end of descriptor 4 even if the kubelet is killed. A parent-death signal would not reach
+// The kernel closes the other end of descriptor 4 even if this process is killed. A parent-death signal would not reach
 // the processes that rsync forks.
 const withWatchdog = '{ read -r _ <&4; kill -KILL 0; } > /dev/null 2>&1 3>&- & exec "$@"';
 
@@ -31,7 +31,7 @@ export interface Tolerance {
   isHarmless(line: string): boolean;
 }
 
-/** Runs a program in a process group that ends with the kubelet. Settles when all its processes have ended. */
+/** Runs a program in a process group that ends with this process. Settles when all its processes have ended. */
 export async function runGroup(
   program: keyof typeof packages,
   args: readonly string[],

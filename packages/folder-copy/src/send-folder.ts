@@ -1,13 +1,12 @@
 import { mkdtemp, realpath, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Duplex, PassThrough, type Readable } from 'node:stream';
-import { together } from '@wherry/basics';
-import { ignoreMissing } from '../../files.ts';
+import { ignoreMissing, together } from '@wherry/basics';
 import { createMark, timeOfMark } from './change-mark.ts';
 import { Channel, writeIfOpen } from './channel.ts';
 import { flushFileSystem, runGroup } from './process-group.ts';
 import { changesOfHardLinks, lacksCause } from './rsync-errors.ts';
-import type { Entry } from './scan-folder.ts';
+import { checkPathLength } from './scan-folder.ts';
 import { type SourceSurvey, surveyFolder } from './survey.ts';
 
 export interface SendOptions {
@@ -18,8 +17,6 @@ export interface SendOptions {
   readonly signal: AbortSignal;
 }
 
-/** rsync's limit is 4,096 bytes, which includes the names of its temporary files. */
-const maxPathBytes = 4000;
 const maxWriteBytes = 2 ** 31;
 const slowDiskBytesPerMs = 10_000;
 
@@ -96,12 +93,6 @@ async function surveySource({ path, signal }: SendOptions, lastMark: string, isF
     return entry.changedMs + longestWriteMs >= verifiedMs;
   });
   return { ...survey, mark };
-}
-
-function checkPathLength({ path }: Entry): void {
-  if (path.length <= maxPathBytes) return;
-  const start = JSON.stringify(Buffer.from(path.slice(0, 100), 'latin1').toString());
-  throw new Error(`the path that starts with ${start} is longer than ${maxPathBytes} bytes: shorten or remove it`);
 }
 
 async function runDaemon(

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { createConnection, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { type ReceiveOptions, receiveFolder } from '../volumes/copy/receive-folder.ts';
-import { sendFolder } from '../volumes/copy/send-folder.ts';
+import { type ReceiveOptions, receiveFolder } from '../receive-folder.ts';
+import { sendFolder } from '../send-folder.ts';
 
 /** Both sides of a copy in one process: from `source` to `disk/target`, below one folder. */
 export class FolderCopy {

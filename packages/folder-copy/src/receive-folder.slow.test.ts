@@ -4,9 +4,9 @@ import { mkdtempSync, statfsSync, statSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { eventually } from '@wherry/harness/wait';
+import { readMountTable } from '@wherry/host';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { FolderCopy } from '../../testing/folder-copy.ts';
-import { mountsBelow, unmount } from '../disk/mounts.ts';
+import { FolderCopy } from './testing/folder-copy.ts';
 import { createMark } from './change-mark.ts';
 
 const mebibyte = 2 ** 20;
@@ -20,12 +20,12 @@ beforeEach(() => {
   copy = new FolderCopy(mkdtempSync(join(parent, 'copy %PATH% ')));
 });
 
-afterEach(async () => {
+afterEach(() => {
   vi.useRealTimers();
   vi.unstubAllEnvs();
   vi.restoreAllMocks();
   const left = processes();
-  for (const point of await mountsBelow(copy.dir)) await unmount(point);
+  for (const { path } of readMountTable()) if (path.startsWith(`${copy.dir}/`)) execFileSync('umount', [path]);
   execFileSync('rm', ['-rf', copy.dir]);
   expect(left).toEqual([]);
 });
@@ -184,7 +184,7 @@ asRoot('an interrupted copy', () => {
 
   test('leaves no process after a kill -9, even if rsync is busy', async () => {
     replaceRsync('tail -f "$0" > /dev/null & wait');
-    const script = `const { FolderCopy } = await import('../../testing/folder-copy.ts');
+    const script = `const { FolderCopy } = await import('./testing/folder-copy.ts');
       await new FolderCopy(process.argv[1]).receive();`;
     const kubelet = spawn(process.execPath, ['-e', script, copy.dir], { cwd: import.meta.dirname });
     await eventually(() => processes().filter((command) => command.startsWith('tail')).length === 2);

@@ -81,9 +81,11 @@ export {
   type LoadBalancerSource,
 } from './logic/wherry/load-balancer.ts';
 export { localPath, volumeRecordsFolder, type VolumeRecord } from './logic/wherry/local-path.ts';
+export * from './logic/wherry/local-path-class.ts';
 export * from './logic/wherry/shared-volumes.ts';
 export * from './logic/wherry/volume-backup.ts';
 export * from './logic/wherry/volume-folders.ts';
+export * from './logic/wherry/volume-import.ts';
 export * from './logic/wherry/volume-move.ts';
 export * from './logic/upstream/volume-nodes.ts';
 export * from './logic/wherry/volume-size-limit.ts';

@@ -71,6 +71,7 @@ type OwnReason =
   | 'VolumeLost'
   | 'VolumeNode'
   | 'VolumeOnLostNode'
+  | 'VolumeImportUnfinished'
   | 'VolumeMoveUnfinished'
   | 'VolumeDataElsewhere'
   | 'VolumeDataDiverged'

@@ -1,10 +1,10 @@
 export * from './backup-record.ts';
 export * from './cgroup-record.ts';
 export * from './docker-image-store.ts';
+export { findFolderUser, isMountedAnywhere } from './folder-users.ts';
 export * from './free-space.ts';
 export { readAddressState, virtualInterfaces, waitForLink } from './late-link.ts';
 export * from './mount-table.ts';
-export { isMountedAnywhere } from './mounted-anywhere.ts';
 export * from './netlink-error.ts';
 export * from './remove-cgroup.ts';
 export { checkOnlyRootCanWrite, WritableByOthersError } from './root-only.ts';

@@ -1,24 +1,17 @@
 import {
+  folderFinalizer,
   localPath,
   type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type StorageClass,
   volumeAnnotations,
+  type VolumeLocation,
 } from '@wherry/api';
 import { requestedStorageOf } from '@wherry/api/pod-logic';
 import type { PatchStep, Plan } from '../runner/plan.ts';
 
 // The steps that are the same for all volumes that are folders: those of local-path, and shared ones.
-
-/** A volume has this finalizer as long as its folder may exist. */
-export const finalizer = 'external-provisioner.volume.kubernetes.io/finalizer';
-
-/** The fields of a volume that depend on its provisioner. */
-interface VolumeLocation {
-  readonly annotations: Readonly<Record<string, string>>;
-  readonly spec: Partial<PersistentVolume['spec']>;
-}
 
 export function volumeNameOf({ metadata }: PersistentVolumeClaim): string {
   return `pvc-${metadata.uid}`;
@@ -52,7 +45,7 @@ export function createVolume(
         [localPath.usedAnnotation]: 'false',
         ...location.annotations,
       },
-      finalizers: [finalizer],
+      finalizers: [folderFinalizer],
     },
     spec: {
       accessModes: spec.accessModes,

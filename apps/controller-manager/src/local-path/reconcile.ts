@@ -1,10 +1,8 @@
-import { join, normalize } from 'node:path/posix';
 import {
-  classEnforcesSize,
-  enforceSizeAnnotation,
-  enforceSizeParameter,
+  folderFinalizer,
   localPath,
-  localPathAffinity,
+  localPathClassProblem,
+  localPathLocation,
   pathOnNode,
   volumeAnnotations,
   type Node,
@@ -15,7 +13,7 @@ import {
 } from '@wherry/api';
 import type { Plan } from '../runner/plan.ts';
 import { markUsed } from './first-use.ts';
-import { annotate, createVolume, finalizer, folderProblem, refuseClaim, volumeNameOf } from './folder-volume.ts';
+import { annotate, createVolume, folderProblem, refuseClaim, volumeNameOf } from './folder-volume.ts';
 
 export interface VolumeProvisioningView {
   readonly claim: PersistentVolumeClaim;
@@ -31,32 +29,16 @@ export interface LocalVolumeView {
   readonly users: readonly Pod[];
 }
 
-const defaultNodePath = '/var/lib/wherry/local-path';
-
 /**
  * Creates the volume of a claim on the node of its first pod. The kubelet creates the directory when the pod mounts it.
  */
 export function reconcileClaim({ claim, storageClass, node }: VolumeProvisioningView): Plan {
   if (node === undefined && storageClass.volumeBindingMode === 'WaitForFirstConsumer') return askForAnotherNode(claim);
-  const nodePath = storageClass.parameters?.['nodePath'] ?? defaultNodePath;
-  const problem = folderProblem(claim) ?? problemOf(claim, nodePath, node) ?? enforceSizeProblem(storageClass);
+  const problem = folderProblem(claim) ?? accessModeProblem(claim) ?? localPathClassProblem(storageClass);
   if (problem !== undefined) return refuseClaim(claim, storageClass, problem);
-  // The annotation is that of Rancher's provisioner. Velero skips the data of hostPath volumes.
-  const type = storageClass.metadata.annotations?.['defaultVolumeType'] ?? 'hostPath';
-  if (type !== 'hostPath' && type !== 'local')
-    return refuseClaim(claim, storageClass, 'the annotation defaultVolumeType must be "hostPath" or "local"');
-  const path = join(nodePath, volumeNameOf(claim));
-  const nodeName = node?.metadata.name ?? '';
-  return createVolume(claim, storageClass, {
-    annotations: {
-      [volumeAnnotations.selectedNode]: nodeName,
-      ...(classEnforcesSize(storageClass) && { [enforceSizeAnnotation]: 'true' }),
-    },
-    spec: {
-      ...(type === 'local' ? { local: { path } } : { hostPath: { path, type: 'DirectoryOrCreate' } }),
-      nodeAffinity: node && localPathAffinity(node),
-    },
-  });
+  if (node === undefined)
+    return refuseClaim(claim, storageClass, 'no node was chosen: volumeBindingMode must be WaitForFirstConsumer');
+  return createVolume(claim, storageClass, localPathLocation(storageClass, volumeNameOf(claim), node));
 }
 
 /** The selected node was deleted. Without its annotation, the scheduler chooses again, as for upstream's provisioners. */
@@ -66,18 +48,10 @@ function askForAnotherNode(claim: PersistentVolumeClaim): Plan {
   return selected === undefined ? {} : { update: [{ resource: 'persistentvolumeclaims', object }] };
 }
 
-function problemOf({ spec }: PersistentVolumeClaim, nodePath: string, node: Node | undefined): string | undefined {
-  if (!nodePath.startsWith('/') || normalize(nodePath) !== nodePath || nodePath === '/')
-    return `the parameter nodePath must be an absolute path, not ${JSON.stringify(nodePath)}`;
+function accessModeProblem({ spec }: PersistentVolumeClaim): string | undefined {
   if (spec.accessModes?.some((mode) => mode !== 'ReadWriteOnce' && mode !== 'ReadWriteOncePod'))
     return 'only the access modes ReadWriteOnce and ReadWriteOncePod are supported';
-  return node === undefined ? 'no node was chosen: volumeBindingMode must be WaitForFirstConsumer' : undefined;
-}
-
-function enforceSizeProblem({ parameters }: StorageClass): string | undefined {
-  const value = parameters?.[enforceSizeParameter] ?? 'false';
-  if (value === 'true' || value === 'false') return undefined;
-  return `the parameter ${enforceSizeParameter} must be "true" or "false", not ${JSON.stringify(value)}`;
+  return undefined;
 }
 
 /**
@@ -91,7 +65,7 @@ export function reconcileVolume({ volume, node, users }: LocalVolumeView): Plan 
   const remove = isDeleted ? [] : [{ resource: 'persistentvolumes', namespace: undefined, name, uid }];
   const keeps = spec.persistentVolumeReclaimPolicy !== 'Delete';
   if (keeps ? !isDeleted : status?.phase !== 'Released') return { patch: markUsed(volume, users) };
-  const finalizers = metadata.finalizers?.filter((one) => one !== finalizer);
+  const finalizers = metadata.finalizers?.filter((one) => one !== folderFinalizer);
   // The volume has the finalizer as long as the directory may exist.
   if (finalizers?.length === metadata.finalizers?.length) return { delete: remove };
   const update = [{ resource: 'persistentvolumes', object: { ...volume, metadata: { ...metadata, finalizers } } }];

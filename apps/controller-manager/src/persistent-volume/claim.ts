@@ -1,15 +1,19 @@
 import {
   bindVolumeToClaim,
+  findAwaitedImport,
   findMatchingVolume,
+  importAnnotations,
   isVolumeBoundToClaim,
   storageClassOf,
   volumeAnnotations,
+  volumeImportOf,
   volumeMismatchReason,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type PersistentVolumeClaimStatus,
   type StorageClass,
 } from '@wherry/api';
+import { requestedStorageOf } from '@wherry/api/pod-logic';
 import type { Plan, PlannedEvent, UpdateStep } from '../runner/plan.ts';
 
 export interface ClaimView {
@@ -32,6 +36,8 @@ export interface ClaimView {
 export function reconcileClaim(view: ClaimView): Plan {
   const { claim, volumes } = view;
   if (claim.metadata.annotations?.[volumeAnnotations.bindCompleted] !== undefined) return keepBound(claim, volumes[0]);
+  const imported = findAwaitedImport(claim, volumes);
+  if (imported !== undefined) return bindImported(claim, imported);
   if (claim.spec.volumeName) return bindRequested(claim, volumes[0]);
   const delayed = view.storageClass?.volumeBindingMode === 'WaitForFirstConsumer';
   // With WaitForFirstConsumer, the scheduler selects and reserves the volume, because it must be reachable from the
@@ -66,6 +72,29 @@ function bindRequested(claim: PersistentVolumeClaim, volume: PersistentVolume | 
   if (mismatch === undefined) return bind(claim, volume);
   const message = `Cannot bind to requested volume "${name}": ${mismatch}`;
   return pending(claim, { about: claim, type: 'Warning', reason: 'VolumeMismatch', message });
+}
+
+/** Fits the volume of `wherry volume import` to its claim, and binds both as soon as the data is complete. */
+function bindImported(claim: PersistentVolumeClaim, volume: PersistentVolume): Plan {
+  const { metadata, spec } = volume;
+  const record = volumeImportOf(volume);
+  if (record?.step !== 'reserved') {
+    const message = `waiting for the import of volume "${metadata.name}" to finish`;
+    return pending(claim, { about: claim, type: 'Normal', reason: 'WaitForImport', message });
+  }
+  if (claim.spec.volumeMode === 'Block') {
+    const message = `Cannot bind to imported volume "${metadata.name}": incompatible volumeMode`;
+    return pending(claim, { about: claim, type: 'Warning', reason: 'VolumeMismatch', message });
+  }
+  // The reclaim policy would delete the data together with this claim.
+  if (claim.metadata.deletionTimestamp !== undefined) return pending(claim);
+  const annotations = { ...metadata.annotations, ...importAnnotations({ ...record, step: 'done' }) };
+  const fitted = {
+    accessModes: claim.spec.accessModes,
+    capacity: { storage: requestedStorageOf(claim) },
+    persistentVolumeReclaimPolicy: record.reclaimPolicy,
+  };
+  return bind(claim, { ...volume, metadata: { ...metadata, annotations }, spec: { ...spec, ...fitted } });
 }
 
 function keepBound(claim: PersistentVolumeClaim, volume: PersistentVolume | undefined): Plan {

@@ -1,11 +1,13 @@
 import {
+  importAnnotations,
   localPath,
   volumeAnnotations,
+  volumeImportOf,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type StorageClass,
 } from '@wherry/api';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { golden } from '../testing/print-plan.ts';
 import type { Plan } from '../runner/plan.ts';
 import { reconcileClaim, type ClaimView } from './claim.ts';
@@ -144,4 +146,44 @@ test('a claim that requests more than its capacity is told who expands it', () =
   expect(reasons('1Gi', 'disks.example.com')).toEqual(['ExternalExpanding']);
   expect(reasons('1Gi', localPath.provisioner)).toEqual(['VolumeResizeFailed']);
   expect(reasons('2048Mi', 'disks.example.com')).toBeUndefined();
+});
+
+describe('a claim with an imported volume', () => {
+  function run(step: 'copying' | 'reserved', spec: Partial<PersistentVolumeClaim['spec']>): Plan {
+    const record = { version: 1, step, source: '/old', node: 'a', fingerprint: '1', reclaimPolicy: 'Delete' } as const;
+    const imported = {
+      ...volume('', { claimRef: { namespace: 'ns', name: 'data' } }),
+      metadata: { name: 'imported', annotations: importAnnotations(record) },
+    };
+    const storageClass = { metadata: { name: 'c' }, provisioner: 'x' };
+    return reconcileClaim({ claim: claim(spec), volumes: [imported, volume('free')], storageClass, waitingPods: [] });
+  }
+
+  test.for([{}, { storageClassName: 'c' }, { volumeName: 'imported' }])(
+    'gets no volume during the copy: %o',
+    (spec) => {
+      expect(run('copying', spec)).toEqual({
+        status: [],
+        events: [expect.objectContaining({ reason: 'WaitForImport' })],
+      });
+    },
+  );
+
+  test('gives its size and access modes to the volume', () => {
+    const size = { storage: '50Gi' };
+    const { update } = run('reserved', { accessModes: ['ReadWriteOncePod'], resources: { requests: size } });
+    const bound = update![0]!.object as PersistentVolume;
+    expect(bound.spec).toMatchObject({
+      accessModes: ['ReadWriteOncePod'],
+      capacity: size,
+      claimRef: ours,
+      persistentVolumeReclaimPolicy: 'Delete',
+    });
+    expect(volumeImportOf(bound)?.step).toBe('done');
+  });
+
+  test('gets no empty volume if it asks for a block device', () => {
+    const plan = run('reserved', { volumeMode: 'Block', storageClassName: 'c' });
+    expect(plan).toEqual({ status: [], events: [expect.objectContaining({ reason: 'VolumeMismatch' })] });
+  });
 });

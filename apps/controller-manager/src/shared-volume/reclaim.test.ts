@@ -1,12 +1,11 @@
-import type { Node, PersistentVolume } from '@wherry/api';
+import { folderFinalizer, type Node, type PersistentVolume } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { finalizer } from '../local-path/folder-volume.ts';
 import { reclaim, type RemovalAttempts, type SharedVolumeView } from './reclaim.ts';
 
 const minuteMs = 60_000;
 const request = '{"server":"nas","path":"/volumes/data","mountOptions":[]}';
 const volume: PersistentVolume = {
-  metadata: { name: 'data', finalizers: [finalizer] },
+  metadata: { name: 'data', finalizers: [folderFinalizer] },
   spec: { persistentVolumeReclaimPolicy: 'Delete', nfs: { server: 'nas', path: '/volumes/data' } },
   status: { phase: 'Released' },
 };

@@ -1,6 +1,14 @@
-import { isNodeReady, sharedVolumes, type Node, type PersistentVolume, type Pod, type SharedFolder } from '@wherry/api';
+import {
+  folderFinalizer,
+  isNodeReady,
+  sharedVolumes,
+  type Node,
+  type PersistentVolume,
+  type Pod,
+  type SharedFolder,
+} from '@wherry/api';
 import { markUsed } from '../local-path/first-use.ts';
-import { annotate, finalizer } from '../local-path/folder-volume.ts';
+import { annotate } from '../local-path/folder-volume.ts';
 import type { PatchStep, Plan } from '../runner/plan.ts';
 
 export interface SharedVolumeView {
@@ -42,7 +50,7 @@ export function reclaim(view: SharedVolumeView, now: number): Plan<RemovalAttemp
 }
 
 function isFolderRemoved(view: SharedVolumeView, volume: PersistentVolume): boolean {
-  if (!volume.metadata.finalizers?.includes(finalizer)) return true;
+  if (!volume.metadata.finalizers?.includes(folderFinalizer)) return true;
   return view.nodes.some((node) => requestOn(node, view) === sharedVolumes.removedAnswer);
 }
 
@@ -85,10 +93,10 @@ function awaitRemoval(
 
 function deleteVolume(volume: PersistentVolume): Plan<never> {
   const { name, uid, deletionTimestamp, finalizers = [] } = volume.metadata;
-  const metadata = { ...volume.metadata, finalizers: finalizers.filter((one) => one !== finalizer) };
+  const metadata = { ...volume.metadata, finalizers: finalizers.filter((one) => one !== folderFinalizer) };
   const resource = 'persistentvolumes';
   return {
-    update: finalizers.includes(finalizer) ? [{ resource, object: { ...volume, metadata } }] : [],
+    update: finalizers.includes(folderFinalizer) ? [{ resource, object: { ...volume, metadata } }] : [],
     delete: deletionTimestamp === undefined ? [{ resource, namespace: undefined, name, uid }] : [],
   };
 }

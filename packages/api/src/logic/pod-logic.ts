@@ -37,6 +37,7 @@ export {
   volumeMismatchReason,
   withoutUnusedVolumes,
 } from './upstream/volume-binding.ts';
+export { findAwaitedImport, isBeingImported, volumeImportOf } from './wherry/volume-import.ts';
 export {
   isHeldByMove,
   replacementOf,

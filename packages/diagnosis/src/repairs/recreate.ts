@@ -1,4 +1,4 @@
-import type { Job, Pod } from '@wherry/api';
+import type { Job, PersistentVolumeClaim, Pod } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { titleOf } from '../wording.ts';
 import { commandOn, kubectl, note } from './commands.ts';
@@ -59,8 +59,10 @@ export function generatedFields(object: KubeObject): object | undefined {
 
 export function stepsBeforeDeletion(object: KubeObject): string[] {
   // The claim may have got a volume with data since the repair was printed.
-  if (object.kind === 'PersistentVolumeClaim')
-    return [commandOn('wait', object, '--for=jsonpath={.status.phase}=Pending', '--timeout=3s')];
+  if (object.kind === 'PersistentVolumeClaim') {
+    const phase = (object as PersistentVolumeClaim).status?.phase === 'Lost' ? 'Lost' : 'Pending';
+    return [commandOn('wait', object, `--for=jsonpath={.status.phase}=${phase}`, '--timeout=3s')];
+  }
   if (object.kind === 'Pod') {
     return startedContainers(object as Pod).map(
       (name) => `${commandOn('logs', object, '-c', name)} >> ${fileOf(object, 'log')}`,

@@ -2,6 +2,7 @@ import { compareQuantities } from '@wherry/apimachinery';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '@wherry/api';
 import {
   ephemeralClaimOwnerError,
+  findAwaitedImport,
   isClaimFullyBound,
   isHeldByMove,
   requestedStorageOf,
@@ -15,6 +16,7 @@ import type { PodInfo } from '../state/pod-info.ts';
 export interface ClaimLister {
   claim(key: string): PersistentVolumeClaim | undefined;
   volume(name: string): PersistentVolume | undefined;
+  volumesOf(className: string): readonly PersistentVolume[];
   storageClass(name: string): StorageClass | undefined;
 }
 
@@ -42,6 +44,8 @@ export function podClaimsOf(pod: Pod, storage: ClaimLister): PodClaims | string 
     if (claim.metadata.deletionTimestamp !== undefined) return `persistentvolumeclaim "${name}" is being deleted`;
     const volume = storage.volume(volumeName ?? '');
     if (volume !== undefined && isHeldByMove(volume)) return `persistentvolumeclaim "${name}" is being moved`;
+    const candidates = volume === undefined ? storage.volumesOf(storageClassOf(claim)) : [volume];
+    if (findAwaitedImport(claim, candidates)) return `persistentvolumeclaim "${name}" waits for an imported volume`;
     const foreign = ephemeral ? ephemeralClaimOwnerError(pod, claim) : undefined;
     if (foreign !== undefined) return foreign;
     const { volumeBindingMode } = storage.storageClass(storageClassOf(claim)) ?? {};

@@ -19,7 +19,6 @@ import type { ShapePoint } from './scoring-strategy.ts';
 import { scoreStorage, type StorageUse } from './storage-score.ts';
 
 export interface VolumeStorage extends ClaimLister, DriverLister {
-  volumesOf(className: string): readonly PersistentVolume[];
   /** Returns the capacities of a class that are available to a node. */
   capacitiesOf(className: string, node: Node): readonly CSIStorageCapacity[];
   /**

@@ -1,5 +1,6 @@
 import {
   ephemeralClaimOwnerError,
+  isBeingImported,
   isHeldByMove,
   staleNodesOf,
   volumeClaimNameOf,
@@ -42,6 +43,7 @@ export class ClaimResolver {
         try {
           const claimed = await this.#volumeOf(namespace, claim, volume.ephemeral && pod);
           checkNotMoved(claimed, pod.spec.nodeName ?? '');
+          if (isBeingImported(claimed)) throw new VolumeError('the import of the volume is not finished');
           known.set(volume.name, claimed);
           this.#known.set(uid, known);
         } catch (error) {

@@ -9,10 +9,12 @@ import { withPlainErrors } from '../../checks/host-checks.ts';
 import { describeVolume } from '../../host/files/local-volumes.ts';
 import { readHost, requireHost } from '../../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { Progress } from '../../host/progress.ts';
 import { bytesReservedForPods, chooseVolumes } from '../../life-cycle/backups/choose-volumes.ts';
 import { describeFailures, omittingFailedVolumes } from '../../life-cycle/backups/omit-volumes.ts';
 import { reportBackup } from '../../life-cycle/backups/report-backup.ts';
 import { runScheduledBackup } from '../../life-cycle/backups/scheduled-backup.ts';
+import { warnOfUncoveredVolumes } from '../../life-cycle/backups/uncovered-volumes.ts';
 import { VolumeHooks } from '../../life-cycle/backups/volume-hooks.ts';
 import { makeBackup, makeVolumeBackup, type VolumeSelection } from '../../store/backups/make-backup.ts';
 import { scheduleOf } from '../../store/backups/schedule.ts';
@@ -65,6 +67,7 @@ wherry backup --volumes --claim=default/data-db-0 ~/db.backup`,
     const gone = goneDirectoryProblem({ directory: folder, dataDirectory: paths.kubeletRoot });
     if (gone !== undefined) throw new CliError(gone);
     if (!existsSync(folder)) throw new CliError(`the directory ${folder} does not exist`);
+    if (hasVolumes && claim === undefined) await warnOfUncoveredVolumes(paths, new Progress(io.stderr));
     const volumes = hasVolumes ? chooseVolumes(paths, folder, claim) : [];
     if (!hasStore && volumes.length === 0) throw new CliError('this host has no local-path volumes');
 

@@ -51,6 +51,8 @@ test('claims of all types are listed, with the folders that no claim uses', asyn
   ]);
   expect(listed.err).toBe(
     '\nThe folders of these claims are missing. To find their data:\n  wherry why pvc lost -n default\n' +
+      '\nWherry does not back up these volumes. For a folder of a node, see "wherry volume import --help":\n' +
+      '  default/media\n  default/plugin\n  default/reused\n' +
       '\nTo delete the old folders for good:\n  wherry volume prune db -n default\n',
   );
   expect(linesOf(await wherry('volume list -A')).at(-1)).toBe(

@@ -1,5 +1,5 @@
 import { basename } from 'node:path/posix';
-import { persistentVolumes, staleNodesOf, volumeMove, volumeMoveOf } from '@wherry/api';
+import { isBeingImported, persistentVolumes, staleNodesOf, volumeMove, volumeMoveOf } from '@wherry/api';
 import { isUnknownToStore } from '@wherry/api/volume-copies';
 import type { RestClient } from '@wherry/client';
 import { bool, CliError, defineCommand } from '@wherry/command-line';
@@ -57,6 +57,8 @@ function checkUnneeded(cluster: ClusterObjects, row: FolderRow, force: boolean):
   const claim = `the claim ${row.namespace}/${row.claim}`;
   if (volume !== undefined && volumeMoveOf(volume) !== undefined)
     throw new CliError(`${claim} is being moved; first finish or cancel the move`);
+  if (volume !== undefined && isBeingImported(volume))
+    throw new CliError(`${claim} is being imported; first finish or cancel the import`);
   if (row.status === 'Newest')
     throw new CliError(
       `${row.node} has the newest data of ${claim}. First run: wherry volume move ${row.claim} -n ${row.namespace} --to ${row.node}`,

@@ -1,4 +1,5 @@
 import { isDns1123Subdomain } from '@wherry/apimachinery';
+import { shellWord } from '@wherry/basics';
 import { openHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { isLocalPath, readClusterObjects } from '../../life-cycle/volume-moves/cluster-objects.ts';
@@ -12,6 +13,16 @@ export function listAdvice(rows: readonly VolumeRow[]): string {
   const unneeded = old.filter((row) => !refused.has(claimOf(row)));
   return [
     mismatchAdvice(rows),
+    section(
+      'These imports are unfinished. If the command has ended, run it again as root:',
+      rows.filter(({ status }) => status === 'Importing'),
+      (row) => `on ${row.node}: wherry volume import ${shellWord(row.importSource ?? '')} ${claimOf(row)}`,
+    ),
+    section(
+      'Wherry does not back up these volumes. For a folder of a node, see "wherry volume import --help":',
+      rows.filter(({ isNeverBackedUp }) => isNeverBackedUp),
+      ({ namespace, claim }) => `${namespace}/${claim}`,
+    ),
     section('These old folders may be the last copies of their data:', lastCopies, placeOf),
     section(
       'These old folders may have changes that their volumes lack:',

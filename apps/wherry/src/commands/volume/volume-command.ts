@@ -1,4 +1,5 @@
 import type { CommandSpec } from '@wherry/command-line';
+import { volumeImportCommand } from './import.ts';
 import { volumeListCommand } from './list.ts';
 import { volumeMoveCommand, volumeRestoreCommand } from './move.ts';
 import { volumePruneCommand } from './prune.ts';
@@ -8,5 +9,5 @@ export const volumeCommand: CommandSpec = {
   summary: 'Manage the data of persistent volumes',
   usage: 'SUBCOMMAND',
   flags: {},
-  subcommands: [volumeListCommand, volumeMoveCommand, volumePruneCommand, volumeRestoreCommand],
+  subcommands: [volumeImportCommand, volumeListCommand, volumeMoveCommand, volumePruneCommand, volumeRestoreCommand],
 };

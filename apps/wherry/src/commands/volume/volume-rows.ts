@@ -1,6 +1,8 @@
 import {
+  findAwaitedImport,
   lastBackupTimeOf,
   sharedVolumes,
+  volumeImportOf,
   volumeMove,
   volumeMoveOf,
   type PersistentVolume,
@@ -9,7 +11,8 @@ import {
 } from '@wherry/api';
 import { copiesOf, isUnknownToStore } from '@wherry/api/volume-copies';
 import { localPathNodeOf, type NodeFolder, type NodeFolders } from '@wherry/api/volume-usage';
-import { withReplacements } from '../../life-cycle/volume-moves/cluster-objects.ts';
+import { isCoveredByBackups } from '../../life-cycle/backups/uncovered-volumes.ts';
+import { locationOf, withReplacements } from '../../life-cycle/volume-moves/cluster-objects.ts';
 
 type Sizes = Pick<VolumeFolder, 'usedBytes' | 'countTime' | 'capacityBytes' | 'availableBytes' | 'freeBytes'>;
 
@@ -17,7 +20,10 @@ type Sizes = Pick<VolumeFolder, 'usedBytes' | 'countTime' | 'capacityBytes' | 'a
 export interface VolumeRow extends Sizes {
   readonly namespace: string;
   readonly claim: string;
-  /** The phase of the claim or the volume, or one of Moving, Missing, Old, Incoming, Stale, Newest, Diverged and Orphaned. */
+  /**
+   * The phase of the claim or the volume, or one of Importing, Reserved, Moving, Missing, Old, Incoming, Stale, Newest,
+   * Diverged and Orphaned.
+   */
   readonly status: string;
   readonly volume?: string | undefined;
   readonly node?: string | undefined;
@@ -25,6 +31,10 @@ export interface VolumeRow extends Sizes {
   readonly request?: string | undefined;
   /** Null if the volume has no backup. */
   readonly lastBackupTime?: string | null;
+  /** Set for a bound volume of a type that `wherry backup` does not save. */
+  readonly isNeverBackedUp?: true;
+  /** The folder of an unfinished import. */
+  readonly importSource?: string;
   /** Set for an unused folder if the volume is not known to keep its data elsewhere. */
   readonly mayBeLastCopy?: true;
   /** Set for an unused folder that was replaced by older data, such as a backup. */
@@ -45,8 +55,10 @@ export function volumeRowsOf(
   const volumesByName = new Map(volumes.map((volume) => [volume.metadata.name, volume]));
   const unclaimed = new Set(volumes);
   const rows: VolumeRow[] = [];
-  for (const { metadata, spec, status } of claims) {
-    const volume = status?.phase === 'Pending' ? undefined : volumesByName.get(spec.volumeName ?? '');
+  for (const claim of claims) {
+    const { metadata, spec, status } = claim;
+    const isPending = status?.phase === 'Pending';
+    const volume = isPending ? findAwaitedImport(claim, volumes) : volumesByName.get(spec.volumeName ?? '');
     if (volume !== undefined) unclaimed.delete(volume);
     rows.push({
       namespace: metadata.namespace ?? '',
@@ -99,7 +111,7 @@ export function unusedFolderRows(
   for (const folder of disks.folders.filter(({ volume, isMissing }) => !names.has(volume) && !isMissing))
     rows.push({ ...folderRow(folder, statusWithoutVolume[folder.role]), mayBeLastCopy: true });
   // An owner can reuse a folder in a PersistentVolume with another name.
-  const byPath = Map.groupBy(volumes, pathOf);
+  const byPath = Map.groupBy(volumes, locationOf);
   return rows.filter(({ path, volume }) => (byPath.get(path) ?? []).every(({ metadata }) => metadata.name === volume));
 }
 
@@ -111,12 +123,18 @@ function folderRow(folder: NodeFolder, status: string): FolderRow {
 
 function describeVolume(volume: PersistentVolume, disks: NodeFolders): Partial<VolumeRow> {
   const { own: folder, isMissing } = copiesOf(volume, disks);
+  const imported = volumeImportOf(volume);
+  const isBound = volume.status?.phase === 'Bound';
+  const recorded = disks.folders.filter(({ arrivalTime }) => arrivalTime !== undefined);
   return {
     volume: volume.metadata.name,
     node: nodeOf(volume, folder),
-    path: pathOf(volume),
+    path: locationOf(volume),
     lastBackupTime: lastBackupTimeOf(volume) ?? null,
     ...(folder && sizesOf(folder)),
+    ...(isBound && !isCoveredByBackups(volume, recorded) && { isNeverBackedUp: true }),
+    ...(imported?.step === 'copying' && { status: 'Importing', importSource: imported.source }),
+    ...(imported?.step === 'reserved' && !volume.spec.claimRef?.uid && { status: 'Reserved' }),
     ...(volumeMoveOf(volume) && { status: 'Moving' }),
     ...(isMissing && { status: 'Missing' }),
   };
@@ -130,12 +148,6 @@ function nodeOf(volume: PersistentVolume, folder: NodeFolder | undefined): strin
     .filter(({ key, operator }) => key === 'kubernetes.io/hostname' && operator === 'In')
     .flatMap(({ values = [] }) => values);
   return localPathNodeOf(volume) ?? folder?.node ?? (hosts.length === 1 ? hosts[0] : undefined);
-}
-
-function pathOf({ spec: { nfs, csi, hostPath, local } }: PersistentVolume): string | undefined {
-  if (nfs !== undefined) return `${nfs.server}:${nfs.path}`;
-  if (csi !== undefined) return `${csi.driver}:${csi.volumeHandle}`;
-  return (hostPath ?? local)?.path;
 }
 
 function sizesOf({ usedBytes, countTime, capacityBytes, availableBytes, freeBytes }: NodeFolder): Sizes {

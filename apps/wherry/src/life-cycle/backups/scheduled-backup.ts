@@ -24,6 +24,7 @@ import { openBackupDirectory } from './backup-directory.ts';
 import { bytesReservedForPods, chooseVolumes } from './choose-volumes.ts';
 import { describeFailures, omittingFailedVolumes } from './omit-volumes.ts';
 import { reportBackup } from './report-backup.ts';
+import { warnOfUncoveredVolumes } from './uncovered-volumes.ts';
 import { VolumeHooks } from './volume-hooks.ts';
 import { writeBackupRecord } from './write-record.ts';
 
@@ -71,6 +72,7 @@ async function save(paths: ClusterPaths, host: Host, schedule: BackupSchedule, h
   if (problem !== undefined) throw new Error(problem);
   const directory = await openBackupDirectory(paths, host);
   if (!makesArchives(schedule)) return addSnapshot(paths, host, schedule);
+  if (schedule.volumes) await warnOfUncoveredVolumes(paths, new Progress());
   const volumes = schedule.volumes ? chooseVolumes(paths, directory) : [];
   return omittingFailedVolumes(paths, { volumes, hasStore: host.role !== 'worker', hooks }, async (selection) => {
     const warnings: string[] = [];

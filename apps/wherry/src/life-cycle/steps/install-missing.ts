@@ -17,7 +17,7 @@ export const checksOfPrograms: readonly string[] = [...nodePrograms, 'Docker', '
 /** Installs the runtime and the programs that a node of any cluster needs, and starts the runtime. */
 export async function installNodePrograms(paths: ClusterPaths, endpoint: string, progress: Progress): Promise<void> {
   const missing = [...(await missingRuntimePrograms(endpoint)), ...nodePrograms.filter((name) => !isOnPath(name))];
-  // Only moves of volumes need rsync, so a host without a package manager still becomes a node.
+  // Only moves and imports of volumes need rsync, so a host without a package manager still becomes a node.
   if (!isOnPath('rsync') && findPackageManager() !== undefined) missing.push('rsync');
   await progress.step('programs', () => installPrograms(missing, progress));
   await progress.step(runtimeTitle(endpoint), () => ensureRuntime(paths, endpoint));

@@ -108,6 +108,13 @@ export function nodeNameOf(volume: PersistentVolume): string {
   return localPathNodeOf(volume) ?? '';
 }
 
+/** Returns the place of a volume's data, for people to read. */
+export function locationOf({ spec: { nfs, csi, hostPath, local } }: PersistentVolume): string | undefined {
+  if (nfs !== undefined) return `${nfs.server}:${nfs.path}`;
+  if (csi !== undefined) return `${csi.driver}:${csi.volumeHandle}`;
+  return (hostPath ?? local)?.path;
+}
+
 export function claimKeyOf({ spec }: PersistentVolume): string {
   return `${spec.claimRef?.namespace}/${spec.claimRef?.name}`;
 }

@@ -6,6 +6,7 @@ import {
   type VolumeTaskProgress,
   type VolumeTaskReport,
 } from '@wherry/api';
+import { formatStorage } from '@wherry/api/volume-usage';
 import { LineSplitter, type RestClient } from '@wherry/client';
 import { CliError, statusOf } from '@wherry/command-line';
 
@@ -48,6 +49,11 @@ export async function runKubeletTask(client: RestClient, request: KubeletTask): 
       throw new CliError(`${node}: this version of the kubelet cannot move volumes; upgrade the host`);
     throw new CliError(`${node}: ${printable((error as Error).message)}`);
   }
+}
+
+export function describeCopyProgress({ activity, bytes, totalBytes }: VolumeTaskProgress): string {
+  const total = totalBytes === undefined ? '' : ` of ${formatStorage(totalBytes)}`;
+  return `${activity === 'copying' ? 'copied' : 'verifying'} ${formatStorage(bytes)}${total}`;
 }
 
 async function followTask(socket: Duplex, { archive, onProgress }: KubeletTask): Promise<string> {

@@ -1,6 +1,7 @@
 import {
   allowsTopologyOf,
   claimKeysOfPod,
+  isBeingImported,
   isNodeOutOfService,
   isNodeReady,
   nodeReachesVolume,
@@ -80,6 +81,7 @@ function volumeProblem(cluster: ClusterObjects, volume: PersistentVolume): strin
   const claim = claimKeyOf(volume);
   if (liveClaimOf(cluster, volume) === undefined) return `the claim ${claim} was deleted`;
   if (volume.metadata.deletionTimestamp !== undefined) return `the volume of the claim ${claim} is being deleted`;
+  if (isBeingImported(volume)) return `the import of the claim ${claim} is not finished`;
   return isEphemeral(cluster, volume) ? `the claim ${claim} belongs to a pod, and ends with it` : undefined;
 }
 

@@ -8,7 +8,6 @@ import {
   type VolumeTaskProgress,
 } from '@wherry/api';
 import { copiesOf } from '@wherry/api/volume-copies';
-import { formatStorage } from '@wherry/api/volume-usage';
 import { together } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
@@ -24,7 +23,7 @@ import {
   type ClusterObjects,
 } from './cluster-objects.ts';
 import { closeMove, tryTask } from './end-move.ts';
-import { runKubeletTask, type VolumeArchive } from './kubelet-task.ts';
+import { describeCopyProgress, runKubeletTask, type VolumeArchive } from './kubelet-task.ts';
 import { arePodsDown, isOnLostNode, moveProblem, withCompanions, type MovePlan } from './move-checks.ts';
 import type { MoveRecord } from './move-record.ts';
 import { PodPreparation } from './prepare-pods.ts';
@@ -220,10 +219,9 @@ export class MoveSteps {
     signal = this.#options.signal,
   ): Promise<string> {
     const { client, progress, archives } = this.#options;
-    const onProgress = ({ activity, bytes, totalBytes }: VolumeTaskProgress): void => {
-      this.hasCopied ||= bytes > 0;
-      const total = totalBytes === undefined ? '' : ` of ${formatStorage(totalBytes)}`;
-      progress.update(`${activity === 'copying' ? 'copied' : 'verifying'} ${formatStorage(bytes)}${total}`);
+    const onProgress = (latest: VolumeTaskProgress): void => {
+      this.hasCopied ||= latest.bytes > 0;
+      progress.update(describeCopyProgress(latest));
     };
     const archive = task === 'unpack' ? archives?.get(name) : undefined;
     return runKubeletTask(client, { node: move[side], folder: name, task, secret, archive, signal, onProgress });

@@ -1,6 +1,7 @@
 // Compares a PersistentVolume with the disks. After a restore, the store can be older than they are.
 import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
 import { localPath } from './local-path.ts';
+import { isBeingImported } from './volume-import.ts';
 import { staleNodesOf, volumeMoveOf } from './volume-move.ts';
 import { localPathNodeOf, usedVolumesOf, type NodeFolder, type NodeFolders } from './volume-usage.ts';
 
@@ -47,7 +48,7 @@ export function copiesOf(volume: PersistentVolume, disks: NodeFolders): VolumeCo
   };
   return {
     own: recorded?.isMissing ? undefined : recorded,
-    isMissing: recorded?.isMissing ?? hasLeft,
+    isMissing: !isBeingImported(volume) && (recorded?.isMissing ?? hasLeft),
     others: others
       .toSorted((a, b) => lastUseMs(b) - lastUseMs(a))
       .map((folder) => ({ ...folder, status: statusOf(folder) })),

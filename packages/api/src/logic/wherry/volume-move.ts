@@ -1,6 +1,7 @@
 import type { Secret } from '../../types/core/config.ts';
 import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
 import type { Pod } from '../../types/core/pod.ts';
+import { parseAnnotation } from './json-annotation.ts';
 
 /**
  * Constants of `wherry volume move`. The command records each step in the PersistentVolume, and gives tasks to the two
@@ -110,14 +111,4 @@ export function replacementRecordName(volume: string): string {
 /** Returns the PersistentVolume that a replacement record keeps, or undefined for any other volume. */
 export function replacementOf({ metadata }: PersistentVolume): PersistentVolume | undefined {
   return parseAnnotation(metadata.annotations?.[volumeMove.replacementAnnotation]);
-}
-
-function parseAnnotation<T>(text: string | undefined): T | undefined {
-  if (text === undefined) return undefined;
-  try {
-    return (JSON.parse(text) as T | null) ?? undefined;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
 }

@@ -36,7 +36,7 @@ export function* checkScheduling(view: ClusterView, pod: Pod): Iterable<Observat
   if (error !== undefined) return yield* explainSchedulerError(view, pod, error);
   if (condition?.reason !== 'Unschedulable') return yield* checkUndecided(view, pod);
   // The pod waits for the end of the pods that it has preempted, or for its claims.
-  if (pod.status?.nominatedNodeName || condition.message?.includes('unbound immediate')) return;
+  if (pod.status?.nominatedNodeName || /unbound immediate|an imported volume/.test(condition.message ?? '')) return;
   const owner = view.ownerOf(pod);
   // The replicas of these owners are equal, and each explanation looks at all nodes.
   const alike = owner?.kind === 'ReplicaSet' || owner?.kind === 'Job' ? owner : pod;

@@ -19,6 +19,7 @@ import { recreateCommands } from '../../repairs/recreate.ts';
 import { classCommands, sharedClassCommands } from '../../repairs/storage-classes.ts';
 import { listNames, namesOf, sentence, suggestion, titleOf } from '../../wording.ts';
 import { describeCandidates } from '../scheduling/volume-candidates.ts';
+import { explainImport } from './imports.ts';
 import { checkUnusedVolume, earlierVolumeOf, explainStaticVolume } from './static-volumes.ts';
 
 /** The cause continues the sentence "... has no volume, because". */
@@ -31,6 +32,11 @@ const provisionMs = 60_000;
 export function* checkClaims(view: ClusterView): Iterable<Fault> {
   for (const claim of view.list('PersistentVolumeClaim')) {
     if (claim.metadata.deletionTimestamp !== undefined) continue;
+    const awaited = explainImport(view, claim);
+    if (awaited !== undefined) {
+      yield faultOf(claim, { ...awaited, affects: usersOf(view, claim).map(refOf) });
+      continue;
+    }
     if (claim.status?.phase === 'Bound') {
       yield* checkUnusedVolume(view, claim);
       yield* checkResize(view, claim);

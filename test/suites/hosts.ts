@@ -179,6 +179,14 @@ const stories: readonly Suite[] = [
     programs: ['getfattr:attr'],
   },
   {
+    name: 'volume-imports',
+    level: 'all',
+    minutes: 3,
+    files: 'test/hosts/imports/*.test.ts',
+    covers: ['apps/wherry/src/{life-cycle/volume-imports,commands/volume}', 'packages/folder-copy'],
+    programs: ['mkfs.ext4:e2fsprogs', 'python3'],
+  },
+  {
     name: 'ssh',
     level: 'all',
     minutes: 7,

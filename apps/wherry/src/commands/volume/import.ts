@@ -3,22 +3,22 @@ import { join, resolve } from 'node:path';
 import { nodes, persistentVolumes, type Node } from '@wherry/api';
 import { isDns1123Label, isDns1123Subdomain } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
-import { bool, CliError, defineCommand, string, UsageError, type Invocation } from '@wherry/command-line';
+import { bool, CliError, defineCommand, string, UsageError, type Session } from '@wherry/command-line';
 import { missingDataProblem } from '../../checks/cluster/check-backups.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import type { Host } from '../../config/host.ts';
 import { findLockHolder, lockFile } from '../../host/files/host-lock.ts';
 import { requireHost } from '../../host/host.ts';
-import { withHostClient } from '../../host/kubeconfigs/api-problem.ts';
+import { openHostClient, requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import { findPackageManager, installHint, isOnPath } from '../../host/packages.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { cancelImport } from '../../life-cycle/volume-imports/cancel-import.ts';
 import { importVolume } from '../../life-cycle/volume-imports/import-volume.ts';
 import { resolveSource } from '../../life-cycle/volume-imports/source-folder.ts';
-import { adminClient } from '../admin-client.ts';
+import { ignoreNotFound } from '../../life-cycle/volume-moves/cluster-objects.ts';
 import { homeFlag, requireArguments } from '../flags.ts';
-import { claimKeysOf } from './move.ts';
+import { claimNameOf } from './move.ts';
 
 export const volumeImportCommand = defineCommand({
   name: 'import',
@@ -46,34 +46,42 @@ wherry volume import --cancel data-db-0 -n shop`,
       const { session, args, flags, io, out } = invocation;
       const [folder] = requireArguments(invocation, flags.cancel ? ['claim'] : ['folder', 'claim']);
       if (folder === '') throw new UsageError('an argument is empty');
-      if (process.getuid?.() !== 0) throw new CliError('an import needs root to keep the owners of files; try sudo');
-      const [key = ''] = await claimKeysOf(session, args.slice(-1));
-      const { namespace, name } = parseClaimKey(key);
+      const name = claimNameOf(args.at(-1) ?? '');
       const paths = clusterPaths(flags.home || undefined);
-      const host = requireHost(paths);
-      const problem = missingDataProblem(paths);
-      if (problem !== undefined) throw new CliError(problem);
-      if (!isOnPath('rsync'))
-        throw new CliError(`an import needs rsync; ${installHint('rsync', findPackageManager())}`);
+      const host = requireHostForImport(paths);
       const source = flags.cancel ? undefined : resolveSource(paths, resolve(io.cwd, folder));
 
-      using _lock = await lockClaim(paths, key);
-      const { client, node } = await connect(invocation, host, flags.home);
-      const { signal } = session;
-      const { kubeconfig } = session.flags;
-      const context = { paths, client, kubeconfig, node, namespace, name, signal, progress: new Progress(io.stderr) };
+      await using hostClient = openHostClient(paths);
+      await requireApi(hostClient);
+      const node = await hostClient.resource(nodes).get(host.nodeName);
+      const { kubeconfig, context: kubeContext, server } = session.flags;
+      const isGiven = [kubeconfig, kubeContext, server, io.env['KUBECONFIG']].some(Boolean);
+      const client = isGiven || host.role === 'worker' ? await openGivenClient(session, node) : hostClient;
+      const namespace = client === hostClient ? session.flags.namespace || 'default' : await session.namespace();
+      requireValidNames(namespace, name);
+
+      using _lock = await lockClaim(paths, `${namespace}/${name}`);
+      const progress = new Progress(io.stderr);
+      const context = { paths, client, kubeconfig, node, namespace, name, progress, signal: session.signal };
       const work = source === undefined ? cancelImport(context) : importVolume(context, source, flags['storage-class']);
-      out(`persistentvolumeclaim/${name} ${await work.finally(() => client.close())}\n`);
+      out(`persistentvolumeclaim/${name} ${await work}\n`);
     }),
 });
 
+function requireHostForImport(paths: ClusterPaths): Host {
+  if (process.getuid?.() !== 0) throw new CliError('an import needs root to keep the owners of files; try sudo');
+  const host = requireHost(paths);
+  const problem = missingDataProblem(paths);
+  if (problem !== undefined) throw new CliError(problem);
+  if (!isOnPath('rsync')) throw new CliError(`an import needs rsync; ${installHint('rsync', findPackageManager())}`);
+  return host;
+}
+
 /** The apiserver does not validate the names in a reservation. */
-function parseClaimKey(key: string): { namespace: string; name: string } {
-  const namespace = key.slice(0, key.lastIndexOf('/'));
-  const name = key.slice(namespace.length + 1);
+function requireValidNames(namespace: string, name: string): void {
   const [problem] = [...isDns1123Label(namespace), ...isDns1123Subdomain(name)];
-  if (problem !== undefined) throw new UsageError(`invalid claim ${JSON.stringify(key)}: ${problem}`);
-  return { namespace, name };
+  if (problem !== undefined)
+    throw new UsageError(`invalid claim ${JSON.stringify(`${namespace}/${name}`)}: ${problem}`);
 }
 
 function lockClaim({ run }: ClusterPaths, key: string): Promise<Disposable> {
@@ -84,16 +92,13 @@ function lockClaim({ run }: ClusterPaths, key: string): Promise<Disposable> {
 }
 
 /** During a migration, the kubeconfig may still be that of the old cluster, which has a node of the same name. */
-async function connect(invocation: Invocation, host: Host, home: string): Promise<{ client: RestClient; node: Node }> {
-  const readNode = (client: RestClient): Promise<Node> => client.resource(nodes).get(host.nodeName);
-  const node = await withHostClient(clusterPaths(home || undefined), readNode);
-  const isGiven = host.role === 'worker' || Boolean(invocation.session.flags.kubeconfig);
+async function openGivenClient(session: Session, { metadata: { name, uid } }: Node): Promise<RestClient> {
   try {
-    const client = await (isGiven ? invocation.session.client() : adminClient(invocation, home));
-    if ((await readNode(client)).metadata.uid !== node.metadata.uid)
-      throw new Error('the kubeconfig is that of another cluster');
+    const client = await session.client();
+    const node = await client.resource(nodes).get(name).catch(ignoreNotFound);
+    if (node?.metadata.uid !== uid) throw new Error('the kubeconfig is that of another cluster');
     await client.resource(persistentVolumes).list({ limit: 1 });
-    return { client, node };
+    return client;
   } catch (error) {
     throw new CliError(
       `an import needs the --kubeconfig of an administrator of this host's cluster: ${(error as Error).message}`,

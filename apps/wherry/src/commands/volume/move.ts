@@ -116,13 +116,19 @@ wherry volume restore data-db-0 --from host2.backup --to host3`,
   },
 });
 
-/** Returns `namespace/name` for each argument, which is a name, `pvc/NAME` or `persistentvolumeclaim/NAME`. */
+/** Returns `namespace/name` for each argument. */
 export async function claimKeysOf(session: Session, args: readonly string[]): Promise<string[]> {
   if (args.length === 0) throw new UsageError('name at least one claim');
-  const names = args.map((word) => word.replace(/^(pvc|persistentvolumeclaims?)\//, ''));
-  if (names.some((name) => name.includes('/'))) throw new UsageError('give the namespace of a claim with -n');
+  const names = args.map(claimNameOf);
   const namespace = await session.namespace();
   return [...new Set(names)].map((name) => `${namespace}/${name}`);
+}
+
+/** Accepts a name, `pvc/NAME` or `persistentvolumeclaim/NAME`. */
+export function claimNameOf(word: string): string {
+  const name = word.replace(/^(pvc|persistentvolumeclaims?)\//, '');
+  if (name.includes('/')) throw new UsageError('give the namespace of a claim with -n');
+  return name;
 }
 
 export function resultLines(volumes: readonly PersistentVolume[], result: string): string {

@@ -1,4 +1,5 @@
 export { diagnose, examine, findingsAbout, findingsInNamespace, type Report } from './diagnose.ts';
+export { fieldOwnersOf, isKubernetes } from './field-owners.ts';
 export {
   confidenceMeanings,
   formatRef,

@@ -1,7 +1,8 @@
 import type { CustomResourceDefinition } from '@wherry/api';
 import type { KubeObject, StoreIdentity } from '@wherry/apimachinery';
 import type { Get } from '@wherry/diagnosis';
-import { graphKinds, listedKinds, type ListedKind } from './listed-kinds.ts';
+import { codeOf, findScope, listAll, parallelLists } from './list-objects.ts';
+import { graphKinds, listedKinds } from './listed-kinds.ts';
 import type { Source } from './request.ts';
 import { withoutValues } from './without-values.ts';
 
@@ -16,17 +17,6 @@ export interface SourceOptions {
   readonly manifest?: readonly KubeObject[] | undefined;
 }
 
-interface Page {
-  readonly items: KubeObject[] | null;
-  readonly metadata: { readonly continue?: string };
-}
-
-const onlyMetadata = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
-const pageSize = 500;
-/** The schema of one definition can have a megabyte. */
-const pageSizeOfDefinitions = 25;
-const maxObjectsOfKind = 50_000;
-const parallelLists = 4;
 /** Preventions change objects of these kinds, so they need the managers of the fields. */
 const advisedKinds = new Set([
   'Deployment',
@@ -85,41 +75,9 @@ export async function readSource(get: Get, { namespace, nowMs, manifest = [] }: 
   };
 }
 
-/** Returns the namespace, unless the user may list all pods. */
-async function findScope(get: Get, namespace: string): Promise<string | undefined> {
-  try {
-    await get('/api/v1/pods?limit=1', onlyMetadata);
-    return undefined;
-  } catch (error) {
-    if (codeOf(error) !== 403) throw error;
-    return namespace;
-  }
-}
-
-async function* listAll(get: Get, listed: ListedKind, namespace: string | undefined): AsyncIterable<KubeObject> {
-  const { apiVersion, kind, plural, isNamespaced } = listed;
-  const scope = isNamespaced && namespace !== undefined ? `/namespaces/${encodeURIComponent(namespace)}` : '';
-  const path = `/${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}${scope}/${plural}`;
-  const limit = kind === 'CustomResourceDefinition' ? pageSizeOfDefinitions : pageSize;
-  const query = new URLSearchParams({ limit: String(limit) });
-  if (kind === 'Event') query.set('fieldSelector', 'type=Warning');
-  for (let count = 0; count < maxObjectsOfKind; count += limit) {
-    const page = (await get(`${path}?${query.toString()}`, kind === 'Secret' ? onlyMetadata : undefined)) as Page;
-    for (const item of page.items ?? []) yield { ...item, apiVersion, kind };
-    if (!page.metadata.continue) return;
-    query.set('continue', page.metadata.continue);
-  }
-  // Events only improve the causes of earlier problems.
-  if (kind !== 'Event') throw new Error(`a copy holds at most ${maxObjectsOfKind} objects of a kind`);
-}
-
 function dropUnusedSchemas({ metadata, spec }: CustomResourceDefinition, appliedKinds: ReadonlySet<unknown>): void {
   if (appliedKinds.has(spec.names.kind)) return;
   // The annotation of `kubectl apply` contains the schemas too.
   delete metadata.annotations;
   for (const version of spec.versions) delete version.schema;
-}
-
-function codeOf(error: unknown): unknown {
-  return (error as { code?: unknown }).code;
 }

@@ -16,7 +16,9 @@ test('wrong arguments and refused manifests get one clear message', async () => 
   const { wherry, file } = await startSource([deployment('web'), service('web', taken)]);
   for (const [line, message] of [
     ['lose node-7', 'error: node "node-7" not found. The cluster has node-0 and node-1\n'],
-    ['node-0', 'expected lose, drain or apply'],
+    ['node-0', 'expected lose, drain, apply or migration'],
+    ['migration k3s.yaml', 'Name the cluster with --kubeconfig'],
+    ['migration --keep', '--keep is not for'],
     ['lose', 'lose needs the names'],
     ['drain node-0 node-1', 'drain needs the name of one node'],
     ['apply', 'apply needs its manifests'],

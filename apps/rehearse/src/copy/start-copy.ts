@@ -15,7 +15,7 @@ import {
 import { defaultLimits, openMemoryStore, type Operation, type Storage } from '@wherry/store';
 import { builtInResourceOf } from './decode-source.ts';
 import { Objects } from './objects.ts';
-import type { Original } from './original.ts';
+import { describeOriginal, type Original } from './original.ts';
 import { selectObjects } from './select-objects.ts';
 
 /** The contents of a store, from which any number of copies can start. */
@@ -95,6 +95,15 @@ export function startKeptCopy(original: Original, state: CopyState, lostNodes: r
   return start(original, state, lostNodes, { controllers: { names } }, { clock });
 }
 
+/** Starts a copy without objects, for dry runs. It lacks the admission plugins that look up other objects. */
+export function startEmptyCopy(nowMs: number, serviceRanges: string): Promise<Copy> {
+  const { apiserver, credentials } = withoutKeys;
+  const original = { ...describeOriginal({ nowMs, isWherry: true, objects: [], forbidden: [] }, []), serviceRanges };
+  const disableAdmissionPlugins = ['NamespaceLifecycle', 'ServiceAccount', 'PodSecurity', 'Priority', 'RuntimeClass'];
+  const options = { sockets: false, apiserver: { ...apiserver, disableAdmissionPlugins }, controllers: false };
+  return start(original, firstState(original), [], options, { clock: SimulatedClock.frozenAt(nowMs), credentials });
+}
+
 /** The garbage collector would delete the objects whose owners were not copied. */
 function hasAllOwners({ source, doubts, objects }: Original): boolean {
   return (
@@ -120,7 +129,11 @@ async function start(
       ...options.apiserver,
       // The apiserver connects to no address that is simulated: no webhook, aggregated API, kubelet or pod.
       isSimulatedAddress: () => true,
-      disableAdmissionPlugins: ['MutatingAdmissionWebhook', 'ValidatingAdmissionWebhook'],
+      disableAdmissionPlugins: [
+        'MutatingAdmissionWebhook',
+        'ValidatingAdmissionWebhook',
+        ...(options.apiserver?.disableAdmissionPlugins ?? []),
+      ],
       serviceClusterIpRange: original.serviceRanges,
     },
   };

@@ -15,7 +15,7 @@ import type { Objects, VolumeSource } from '../copy/objects.ts';
 import type { Original } from '../copy/original.ts';
 
 /** Folders that every host has. They hold no data of a workload. */
-const systemPath = /^\/($|(dev|proc|sys|run|etc|lib|usr|var\/run|var\/log|var\/lib\/kubelet)(\/|$))/;
+export const systemPath = /^\/($|(dev|proc|sys|run|etc|lib|usr|var\/run|var\/log|var\/lib\/kubelet)(\/|$))/;
 
 /** Returns the volumes whose data exists only on some nodes. */
 export function volumesOn({ objects, source }: Original, names: readonly string[]): NodeVolume[] {

@@ -2,7 +2,9 @@ import type { Forecast, RehearsalReport, Scenario } from '@wherry/rehearsal/repo
 
 /** The values of --fail-on, from the mildest to the worst. */
 export const thresholds = ['degraded', 'away', 'away-for-good'] as const;
-type Threshold = (typeof thresholds)[number];
+export type Threshold = (typeof thresholds)[number];
+
+export const migrationExitCodes = { ready: 0, 'needs-changes': 2, unknown: 3 } as const;
 
 /** Returns 2 for a finding and 3 for an open question, as `check-operator` does. */
 export function exitCodeOf(

@@ -1,4 +1,3 @@
-import { plainText, wrapText } from '@wherry/api-commands/text';
 import { countOf, formatRef, listNames, type ObjectRef } from '@wherry/diagnosis';
 import { outline, type Entry } from '@wherry/rehearsal/outline';
 import type { Forecast, NodeVolume, Problem, RehearsalReport } from '@wherry/rehearsal/report';
@@ -14,19 +13,20 @@ import {
 } from '@wherry/rehearsal/wording';
 import {
   closingParts,
+  commandText,
+  field,
   describeProblem,
   firstOf,
   heading,
   joinParts,
+  labelled,
   maxRows,
   nameOf,
   paragraph,
   section,
   table,
-  width,
 } from './report-parts.ts';
 
-const labelWidth = 15;
 const maxDependents = 3;
 const maxSimilarPreventions = 2;
 const maxListedWorkloads = 12;
@@ -122,20 +122,8 @@ function formatBlocker({ object, cause, prevention }: Problem): string {
   return paragraph(`The drain is blocked by ${nameOf(object)}`) + field('Cause', cause) + formatPrevention(prevention);
 }
 
-/** Commands are not wrapped, so that they can be copied. */
 function formatPrevention(prevention: string | undefined): string {
-  return labelled('Prevention', prevention?.split('\n').map((line) => line.replaceAll(/[^ ]+/g, plainText)) ?? []);
-}
-
-function field(label: string, ...texts: readonly (string | undefined)[]): string {
-  return labelled(
-    label,
-    texts.flatMap((text) => (text ? wrapText(plainText(text), width - labelWidth) : [])),
-  );
-}
-
-function labelled(label: string, lines: readonly string[]): string {
-  return lines.map((line, index) => `${(index === 0 ? `  ${label}:` : '').padEnd(labelWidth)}${line}\n`).join('');
+  return labelled('Prevention', prevention?.split('\n').map(commandText) ?? []);
 }
 
 function describePassing(entries: readonly Entry[]): string[] {

@@ -14,14 +14,17 @@ import {
   type Invocation,
 } from '@wherry/command-line';
 import { readManifests } from '@wherry/kubectl/resources';
+import { readInventory } from '@wherry/rehearsal/migration/read-inventory';
 import { runRehearsal, type ProgramResult } from '@wherry/rehearsal/program';
 import { manifestWithoutValues, readSource } from '@wherry/rehearsal/read-source';
 import type { Change } from '@wherry/rehearsal/request';
 import { describeAccess } from '../launch/describe-access.ts';
 import { openBrowser, startDashboard } from '../launch/start-dashboard.ts';
-import { exitCodeOf, thresholds } from './exit-code.ts';
+import { exitCodeOf, migrationExitCodes, thresholds, type Threshold } from './exit-code.ts';
+import { formatMigration } from './format-migration.ts';
 import { formatOverview } from './format-overview.ts';
 import { formatScenario } from './format-scenario.ts';
+import { completeReport } from './migration-report.ts';
 
 const maxTimeoutMs = 24 * 3_600_000;
 
@@ -41,13 +44,17 @@ const flags = {
 export const rehearseCommand: CommandSpec = defineCommand({
   name: 'rehearse',
   summary: 'Show what a lost node, a drain or a manifest would do, on a simulated copy of the cluster',
-  usage: '[lose NODE... | drain NODE | apply -f FILE] [flags]',
+  usage: '[lose NODE... | drain NODE | apply -f FILE | migration] [flags]',
   description: `Copy the objects of a cluster into a simulated one, play a change there in fast time, and report what happens to each
 workload and Service. Without arguments, lose each node in turn, and print the single points of failure.
 
+With "migration", report what would not work if the cluster's objects moved to Wherry, list its volumes, and print the
+"wherry init" command that keeps its address ranges and DNS domain.
+
 The command only reads, and works with any Kubernetes cluster. It keeps no values of Secrets, and runs no command of a pod.
 
-The exit code is 0 if nothing is away, 1 for an error, 2 for an outage, a blocked drain or a stuck rollout, and 3 if a verdict is unknown.`,
+The exit code is 0 if nothing is away, 1 for an error, 2 for an outage, a blocked drain, a stuck rollout or a migration that
+needs changes, and 3 if a verdict is unknown.`,
   examples: `# Find the single points of failure
 wherry rehearse
 
@@ -58,10 +65,13 @@ wherry rehearse lose host2 --keep
 wherry rehearse drain host2
 
 # Check the upgrade of a chart in CI
-helm template shop ./chart -n shop | wherry rehearse apply -n shop -f - -o json`,
+helm template shop ./chart -n shop | wherry rehearse apply -n shop -f - -o json
+
+# Check a k3s cluster before moving it to Wherry
+wherry rehearse migration --kubeconfig /etc/rancher/k3s/k3s.yaml`,
   flags,
   run: async (invocation) => {
-    const { flags: given, io, out, err, session } = invocation;
+    const { args, flags: given, session } = invocation;
     const threshold = thresholds.find((one) => one === given['fail-on']);
     if (threshold === undefined) throw new UsageError(`--fail-on must be one of ${thresholds.join(', ')}`);
     if (!['', 'json'].includes(given.output)) throw new UsageError('--output must be json');
@@ -69,35 +79,66 @@ helm template shop ./chart -n shop | wherry rehearse apply -n shop -f - -o json`
       throw new UsageError('--timeout must be above 0, and at most 24h');
     if ((session.flags.v ?? 0) >= 8)
       throw new UsageError('-v must be below 8, because the bodies of responses can contain secrets');
-    const change = await readChange(invocation);
-    const { get, nowMs } = await openReader(invocation);
-    const manifest = change?.action === 'apply' ? change.objects : [];
-    const stop = new AbortController();
-    const signal = AbortSignal.any([io.signal, stop.signal]);
-    try {
-      const source = await readSource(get, { namespace: await session.namespace(), nowMs, manifest });
-      const request = { source, change, timeoutMs: Math.ceil(given.timeout), keep: given.keep };
-      const onProgress = given.output ? undefined : (text: string) => err(`${plainText(text)}\n`);
-      const { report, kept, ended } = await runRehearsal(request, { signal, onProgress });
-      const format = change === undefined ? formatOverview : formatScenario;
-      out(given.output ? `${escapeControls(JSON.stringify(report, undefined, 2))}\n` : format(report));
-      if (kept !== undefined) await showCopy(invocation, kept, ended, signal);
-      await ended;
-      const code = exitCodeOf(report, threshold);
-      if (code !== 0) throw new SilentExit(code);
-    } catch (error) {
-      if (io.signal.aborted) return;
-      throw error instanceof SilentExit ? error : new CliError(plainText((error as Error).message));
-    } finally {
-      stop.abort();
-    }
+    await (args[0] === 'migration' ? rehearseMigration(invocation) : rehearseChange(invocation, threshold));
   },
 });
+
+async function rehearseChange(invocation: Invocation<typeof flags>, threshold: Threshold): Promise<void> {
+  const { flags: given, io, out, err, session } = invocation;
+  const change = await readChange(invocation);
+  const { get, nowMs } = await openReader(invocation);
+  const manifest = change?.action === 'apply' ? change.objects : [];
+  await exitWith(io.signal, async (signal) => {
+    const source = await readSource(get, { namespace: await session.namespace(), nowMs, manifest });
+    const request = { source, change, timeoutMs: Math.ceil(given.timeout), keep: given.keep };
+    const onProgress = given.output ? undefined : (text: string) => err(`${plainText(text)}\n`);
+    const { report, kept, ended } = await runRehearsal(request, { signal, onProgress });
+    const format = change === undefined ? formatOverview : formatScenario;
+    out(given.output ? formatJson(report) : format(report));
+    if (kept !== undefined) await showCopy(invocation, kept, ended, signal);
+    await ended;
+    return exitCodeOf(report, threshold);
+  });
+}
+
+async function rehearseMigration(invocation: Invocation<typeof flags>): Promise<void> {
+  const { args, flags: given, changed, io, out, session } = invocation;
+  if (args.length > 1) throw new UsageError('migration takes no arguments. Name the cluster with --kubeconfig FILE');
+  const unused = (['filename', 'recursive', 'fail-on', 'keep', 'no-browser'] as const).find((name) => changed(name));
+  if (unused !== undefined) throw new UsageError(`--${unused} is not for "rehearse migration"`);
+  const { get, nowMs } = await openReader(invocation);
+  await exitWith(io.signal, async (signal) => {
+    const inventory = await readInventory(get, await session.namespace(), nowMs);
+    const result = await runRehearsal({ inventory, timeoutMs: Math.ceil(given.timeout) }, { signal });
+    const report = completeReport(result.report);
+    out(given.output ? formatJson(report) : formatMigration(report));
+    await result.ended;
+    return migrationExitCodes[report.verdict];
+  });
+}
+
+/** Runs a rehearsal that returns the exit code, and stops its copy afterwards. */
+async function exitWith(interrupt: AbortSignal, rehearse: (signal: AbortSignal) => Promise<number>): Promise<void> {
+  const stop = new AbortController();
+  try {
+    const code = await rehearse(AbortSignal.any([interrupt, stop.signal]));
+    if (code !== 0) throw new SilentExit(code);
+  } catch (error) {
+    if (interrupt.aborted) return;
+    throw error instanceof SilentExit ? error : new CliError(plainText((error as Error).message));
+  } finally {
+    stop.abort();
+  }
+}
+
+function formatJson(report: object): string {
+  return `${escapeControls(JSON.stringify(report, undefined, 2))}\n`;
+}
 
 async function readChange({ args, flags: given, io, session }: Invocation<typeof flags>): Promise<Change | undefined> {
   const [action, ...names] = args;
   if (action !== undefined && !['lose', 'drain', 'apply'].includes(action))
-    throw new UsageError(`expected lose, drain or apply, not ${JSON.stringify(action)}`);
+    throw new UsageError(`expected lose, drain, apply or migration, not ${JSON.stringify(action)}`);
   if (action === 'apply') {
     if (given.filename.length === 0 || names.length > 0) throw new UsageError('apply needs its manifests as -f FILE');
     const manifests = await readManifests(given.filename, { recursive: given.recursive, verb: 'apply' }, io).catch(

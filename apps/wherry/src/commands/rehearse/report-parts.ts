@@ -1,4 +1,4 @@
-// The parts that both forms of the text have. Every function that returns whole lines escapes control characters.
+// The parts that all forms of the text have. Every function that returns whole lines escapes control characters.
 import { plainText, wrapText } from '@wherry/api-commands/text';
 import { alignColumns, tableLayout } from '@wherry/command-line';
 import { countOf, formatRef, type ObjectRef } from '@wherry/diagnosis';
@@ -6,6 +6,7 @@ import type { Problem, RehearsalReport } from '@wherry/rehearsal/report';
 
 export const width = 120;
 export const maxRows = 36;
+const labelWidth = 15;
 const maxItems = 25;
 
 export function heading({ copied }: RehearsalReport, change: string): string {
@@ -52,6 +53,22 @@ export function paragraph(text: string, margin = 0): string {
 
 export function joinParts(parts: readonly (string | undefined)[]): string {
   return parts.filter(Boolean).join('\n');
+}
+
+export function field(label: string, ...texts: readonly (string | undefined)[]): string {
+  return labelled(
+    label,
+    texts.flatMap((text) => (text ? wrapText(plainText(text), width - labelWidth) : [])),
+  );
+}
+
+export function labelled(label: string, lines: readonly string[]): string {
+  return lines.map((line, index) => `${(index === 0 ? `  ${label}:` : '').padEnd(labelWidth)}${line}\n`).join('');
+}
+
+/** Commands keep their spaces and are not wrapped, so that they can be copied. */
+export function commandText(line: string): string {
+  return line.replaceAll(/[^ ]+/g, plainText);
 }
 
 function more(count: number): string {

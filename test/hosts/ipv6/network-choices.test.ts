@@ -7,6 +7,7 @@ import type { Result } from '../../harness/run.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { type Traces, tracesOf } from '../../harness/hosts/traces.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** The ranges and proxy modes that `up` and `init` refuse on a real host, and `up` with dual stack. */
 const ipv6First = ['--pod-network-cidr=fd00:10:244::/56,10.244.0.0/16', '--service-cidr=fd00:10:96::/112,10.96.0.0/16'];
@@ -80,4 +81,13 @@ test('up keeps the ranges and changes the proxy mode, and down leaves nothing', 
   expect(await host.ok(['nft', 'list', 'tables'])).toContain('table ip6 kube-proxy');
   await host.wherryOk(['down']);
   expect(await tracesOf(host)).toEqual(untouched);
+});
+
+test('init creates a cluster whose pods reach the API in another DNS domain', async () => {
+  await host.wherryOk(['init', ...host.flags, '--service-cidr=10.43.0.0/16', '--service-dns-domain=lab.test']);
+  const script = `console.log(fs.readFileSync('/etc/resolv.conf', 'utf8'));
+    const ca = fs.readFileSync('/var/run/secrets/kubernetes.io/serviceaccount/ca.crt');
+    https.get('https://kubernetes.default.svc.lab.test/version', { ca }, (response) => response.resume());`;
+  const command = ['-n', 'kube-system', 'exec', 'deployment/metrics-server', '--', 'node', '-e', script];
+  expect(await eventually('the name resolves', () => host.kubectl(command))).toContain('kube-system.svc.lab.test');
 });

@@ -66,7 +66,7 @@ function adviceFor({ type, message }: Objection): Advice {
       level: 'note',
       reason: 'Warning',
       cause: text,
-      change: 'None is required. Upstream gives this warning too.',
+      change: 'Optional. Wherry accepts the object, and upstream gives this warning too.',
     };
   if (type === 'unsupported') {
     const change = message.includes('cannot mount')

@@ -57,7 +57,7 @@ const hostPathRules: readonly HostPathRule[] = [
     change: "Remove the volume, or use one of Wherry's files. See docs/host-files.md.",
   },
   {
-    pattern: /^((\/var)?\/run|\/var\/lib)\/(containerd|crio|docker(\.sock)?)\//,
+    pattern: /^((\/var)?\/run|\/var\/lib)\/(containerd|crio|docker(\.sock)?)\/(?!volumes\/.)/,
     owner: 'one container runtime',
     change: 'Choose the same runtime with --container-runtime of "wherry init" and "wherry join".',
     level: 'note',
@@ -119,6 +119,6 @@ function* findRuntimeClasses(old: OldCluster, { object, spec, pods }: Workload):
     reason: 'RuntimeClass',
     cause: `It uses the RuntimeClass ${name}. Wherry creates no such class, and configures no runtime for it.`,
     change: `On its nodes, add the runtime ${handler} to Docker's daemon.json or containerd's config.toml. Create the class, unless your manifests have it:`,
-    commands: [`${commandLine('echo', JSON.stringify(manifest))} | wherry apply -f -`],
+    commands: [`${commandLine('printf', '%s', JSON.stringify(manifest))} | wherry apply -f -`],
   });
 }

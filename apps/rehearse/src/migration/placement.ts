@@ -25,6 +25,7 @@ import {
   withNewLabels,
 } from './new-nodes.ts';
 import { findingAbout, type OldCluster, type Workload } from './old-cluster.ts';
+import { hostPathsOf } from './volumes.ts';
 
 /** The kubelet, Node Feature Discovery and NVIDIA's plugins set these labels again. */
 const returningLabel = /^(beta\.)?kubernetes\.io\/(os|arch|hostname)$|feature\.node\.kubernetes\.io\/|^nvidia\.com\//;
@@ -109,7 +110,8 @@ function* findNodeNames({ object, spec }: Workload): Iterable<MigrationFinding> 
   });
 }
 
-function* findControlPlaneTaint(old: OldCluster, { object, spec, pods }: Workload): Iterable<MigrationFinding> {
+function* findControlPlaneTaint(old: OldCluster, workload: Workload): Iterable<MigrationFinding> {
+  const { object, spec, pods } = workload;
   const tolerates = (taints: readonly Taint[]): boolean =>
     findUntoleratedTaint(taints, spec.tolerations, ['NoSchedule', 'NoExecute']) === undefined;
   const skipsScheduler = object.kind === 'Pod' ? isStaticPod(object) : Boolean(spec.nodeName);
@@ -121,16 +123,19 @@ function* findControlPlaneTaint(old: OldCluster, { object, spec, pods }: Workloa
   if (lost.length === 0) return;
   const workers = usable.filter((node) => !isControlPlane(node));
   const volumes = [{ metadata: object.metadata, spec }, ...pods].flatMap((pod) => old.objects.claimsOf(pod));
+  const runsThere = pods.some((pod) => lost.some(({ metadata }) => metadata.name === pod.spec.nodeName));
+  // On a worker, the pod would start with an empty folder.
+  const hasHostData = hostPathsOf(workload).length > 0 || volumes.some(({ volume }) => volume?.spec.hostPath);
   const needsControlPlane =
+    (runsThere && hasHostData) ||
     workers.length === 0 ||
     object.kind === 'DaemonSet' ||
     volumes.some(({ volume }) => volume && !workers.some((node) => nodeReachesVolume(node, volume)));
-  const runsThere = pods.some((pod) => lost.some(({ metadata }) => metadata.name === pod.spec.nodeName));
   if (!needsControlPlane && !runsThere) return;
   yield findingAbout(object, {
     level: needsControlPlane ? 'problem' : 'note',
     reason: 'ControlPlaneTaint',
-    cause: `It ${needsControlPlane ? 'needs' : 'runs on'} a control plane, but does not tolerate the taint that Wherry gives to those.`,
+    cause: `Wherry taints its control planes, so these pods ${needsControlPlane ? 'cannot run there, as they need to' : 'would move to the workers'}.`,
     change: 'Remove the taint when all control planes have joined:',
     commands: [`wherry taint nodes -l ${controlPlaneLabel} ${controlPlaneLabel}-`],
   });

@@ -18,9 +18,9 @@ import type { OldCluster, Workload } from './old-cluster.ts';
 
 const advice = {
   provisioned:
-    'Stop the pods, and import each folder on its node, or a copy of it on a new host. Do not apply the old PersistentVolume.',
+    'Stop the pods, and import each folder on its node, or a copy of it on a new host. Do not apply the old PersistentVolume, or the volumeName of its claim.',
   static:
-    'If the folder stays on its host, apply the PersistentVolume without its claimRef. To import it instead, give the claim the class local-path, and no volumeName or selector.',
+    'If the folder stays on its host, apply the PersistentVolume without its claimRef. To get backups and moves, import it instead, and remove volumeName from the claim.',
   unclaimed: 'No claim uses the volume. If you need its data, import the folder for a new claim.',
   inPlace:
     'The data stays where it is. Apply the PersistentVolume without its claimRef, and with the reclaim policy Retain.',
@@ -36,7 +36,8 @@ const advice = {
 const commonFields = new Set(['capacity', 'claimRef', 'nodeAffinity']);
 const programPath = /^\/(boot|s?bin|lib64|opt\/cni|var\/lib\/cni)(\/|$)|^\/(tmp|var|var\/lib)\/?$|\.sock$/;
 /** Some applications keep their data below a folder of the system. */
-const dataInSystemPath = /^\/(run\/media|usr\/(local|share)|etc(?!\/(cni|ssl|pki|localtime|timezone|machine-id)))\/./;
+const dataInSystemPath = /^\/(run\/media|usr\/local|etc)\/./;
+const systemSetting = /^\/etc\/(cni|ssl|pki|localtime|timezone|machine-id|hosts|passwd|group|os-release)\b|\.conf$/;
 
 /** Lists the data of a cluster. */
 export function listVolumes({ objects, workloads }: OldCluster): MigratedVolume[] {
@@ -92,7 +93,7 @@ function homesOf(objects: Objects, volume: PersistentVolume, usedOn: readonly st
   return [...new Set(usedOn.length > 0 ? usedOn : named)];
 }
 
-function hostPathsOf({ object, spec, pods: own }: Workload): MigratedVolume[] {
+export function hostPathsOf({ object, spec, pods: own }: Workload): MigratedVolume[] {
   const specs = [spec, ...own.map((pod) => pod.spec)];
   const homes = [...new Set(specs.flatMap((one) => one.nodeName ?? one.nodeSelector?.[hostnameLabel] ?? []))];
   const mounts = allContainers(spec).flatMap(({ volumeMounts = [] }) => volumeMounts);
@@ -119,7 +120,7 @@ function mayBeFolder(hostPathType: string | undefined): boolean {
 function mayHaveData(given: string, isWritten: boolean): boolean {
   const path = posix.normalize(given);
   if (isDistributionPath(path) || programPath.test(path)) return false;
-  return !systemPath.test(path) || (isWritten && dataInSystemPath.test(path));
+  return !systemPath.test(path) || (isWritten && dataInSystemPath.test(path) && !systemSetting.test(path));
 }
 
 /** The API validates neither the path nor the claimRef of a volume, so they could look like flags. */

@@ -11,7 +11,7 @@ import { withoutUnservedMetrics } from './metrics-v1.ts';
 import { releaseUserObjects } from './release-user-objects.ts';
 import { manifestAndRecordedObjects, deleteAddOnObjects, updateAddOn } from './update-add-on.ts';
 
-export interface KeepAddOnsCurrentOptions extends Pick<ManifestValues, 'dnsAddress' | 'volumeFolder'> {
+export interface KeepAddOnsCurrentOptions extends Pick<ManifestValues, 'dnsAddress' | 'dnsDomain' | 'volumeFolder'> {
   /** Names of the add-ons; all by default. */
   readonly names?: readonly string[];
   /** Waits until the image of an app is ready and returns its name. By default, the image in the manifest is used. */
@@ -76,13 +76,14 @@ async function valuesFor(
   record: AddOnRecord,
   options: KeepAddOnsCurrentOptions,
 ): Promise<ManifestValues> {
-  const { dnsAddress, volumeFolder, imageOf } = options;
+  const { dnsAddress, dnsDomain, volumeFolder, imageOf } = options;
   const before = record.applied?.values;
   const apps = imageOf === undefined ? [] : wherryAppsOf(readChosenManifest(addOn, before));
   const images = await Promise.all(apps.map(async (app) => [app, await imageOf!(app)] as const));
   return {
     ...before,
     dnsAddress: dnsAddress ?? before?.dnsAddress,
+    dnsDomain: dnsDomain ?? before?.dnsDomain,
     volumeFolder: volumeFolder ?? before?.volumeFolder,
     images: imageOf === undefined ? { ...before?.images } : Object.fromEntries(images),
   };

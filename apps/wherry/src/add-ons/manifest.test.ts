@@ -33,6 +33,11 @@ test('objects follow those that they need, and otherwise keep their order', () =
   ]);
 });
 
+test('the DNS server gets a custom domain', () => {
+  const objects = renderManifest(byName('dns'), readManifest(byName('dns')), { dnsDomain: 'lab.test' });
+  expect(JSON.stringify(find(objects, 'Deployment'))).toContain('"--cluster-domain=lab.test"');
+});
+
 test('the DNS server gets the image and the address of the cluster, and its pods get no new label', () => {
   const manifest = readManifest(byName('dns'));
   expect(wherryAppsOf(manifest)).toEqual(['cluster-dns']);

@@ -18,6 +18,8 @@ export interface ManifestValues extends HttpsValues {
   readonly images?: Readonly<Record<string, string>> | undefined;
   /** Cluster IP of the Service kube-system/kube-dns. */
   readonly dnsAddress?: string | undefined;
+  /** DNS domain of the cluster, if it is not the default one. */
+  readonly dnsDomain?: string | undefined;
   /** Folder on the nodes with the volumes of the StorageClass local-path. */
   readonly volumeFolder?: string | undefined;
   /** The NFS export of the add-on `shared`. */
@@ -70,6 +72,8 @@ export function renderManifest(addOn: AddOn, manifest: readonly KubeObject[], va
       if (image !== undefined) container['image'] = image;
       if (container['name'] === 'traefik' && values.withGatewayApi === true)
         container['args'] = [...(container['args'] as string[]), ...gatewayProviderArgs];
+      if (app === 'cluster-dns' && values.dnsDomain !== undefined)
+        container['args'] = [...(container['args'] as string[]), `--cluster-domain=${values.dnsDomain}`];
     }
     addHttps(object, values);
     const { kind, metadata, spec, parameters } = object;

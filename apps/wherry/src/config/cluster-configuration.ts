@@ -11,7 +11,7 @@ import {
 import { familiesOf, parseRanges, rangeProblems } from './cluster-ranges.ts';
 import { type ExtraArgs, extraArgsProblems } from './extra-args.ts';
 import { proxyModeOf, proxyModeProblems } from './proxy-mode.ts';
-import { clusterSettings } from './setting-table.ts';
+import { clusterSettings, defaultDnsDomain } from './setting-table.ts';
 import { type ValuesOf, rowsOf, withValue, valueAt, valueProblems } from './setting.ts';
 
 /** Configuration that applies to all hosts of a cluster. It is stored in the ConfigMap kube-system/wherry-config. */
@@ -89,6 +89,11 @@ function announcementProblems(cluster: ClusterConfiguration): string[] {
 /** The ConfigMap in kube-system with the configuration of a cluster of `init`. */
 export const clusterConfigurationMapName = 'wherry-config';
 export const clusterConfigurationKey = 'ClusterConfiguration';
+
+/** Returns the DNS domain, unless it is the one that the daemons use without a flag. */
+export function customDnsDomain({ networking }: ClusterConfiguration): string | undefined {
+  return networking.dnsDomain === defaultDnsDomain ? undefined : networking.dnsDomain;
+}
 
 export interface HostNetwork {
   name: string;

@@ -6,6 +6,7 @@ import { removeEmptyFields } from './settings.ts';
 export interface NetworkFlags {
   podCidr?: string | undefined;
   serviceCidr?: string | undefined;
+  dnsDomain?: string | undefined;
   proxyMode?: string | undefined;
   ipvsScheduler?: string | undefined;
 }
@@ -23,6 +24,7 @@ export function withNetworkFlags(cluster: ClusterConfiguration, flags: NetworkFl
       ...networking,
       podSubnet: flags.podCidr ?? networking.podSubnet,
       serviceSubnet: flags.serviceCidr ?? networking.serviceSubnet,
+      dnsDomain: flags.dnsDomain ?? networking.dnsDomain,
     },
     proxy: { extraArgs: [...kept, ...given] },
   });

@@ -1,5 +1,8 @@
+import { isDns1123Label } from '@wherry/apimachinery';
 import { parseDuration } from '@wherry/basics';
 import type { Section } from './setting.ts';
+
+export const defaultDnsDomain = 'cluster.local';
 
 /*
  * All settings. The types, the schema of ClusterConfiguration, the defaults, the checks of single values, the names and
@@ -15,7 +18,7 @@ export const clusterSettings = {
   networking: {
     podSubnet: { type: 'text', isFixed: true, default: '10.244.0.0/16' },
     serviceSubnet: { type: 'text', isFixed: true, default: '10.96.0.0/16' },
-    dnsDomain: { type: 'text', isFixed: true, default: 'cluster.local', check: checkDomain },
+    dnsDomain: { type: 'text', isFixed: true, default: defaultDnsDomain, check: checkDomain },
   },
   podNetwork: {
     /** With `none`, an add-on such as Flannel provides the pod network. */
@@ -64,10 +67,15 @@ export const hostSettings = {
 
 const minIntervalMs = 60_000;
 const maxRetention = 1000;
+/** A search domain of a pod has at most 253 characters, and begins with its namespace and `.svc.`. */
+const maxDomainLength = 185;
 
-/** Certificates and tokens always contain the default domain. */
 function checkDomain(domain: string): string | undefined {
-  return domain === 'cluster.local' ? undefined : 'only "cluster.local" is supported';
+  const isValid =
+    domain.length <= maxDomainLength && domain.split('.').every((label) => isDns1123Label(label).length === 0);
+  return isValid
+    ? undefined
+    : `${JSON.stringify(domain)} is not a DNS domain in lower case, such as ${defaultDnsDomain}`;
 }
 
 function checkInterval(interval: string): string | undefined {

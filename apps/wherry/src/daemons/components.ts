@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { deployFilePath } from '@wherry/bundle/program-path';
 import type { ControlPlane } from '../config/control-plane.ts';
 import type { Component } from '../config/host.ts';
+import { defaultDnsDomain } from '../config/setting-table.ts';
 import { hasKubeletLink } from '../host/files/kubelet-link.ts';
 import { mastersKubeconfig } from '../host/kubeconfigs/admin-files.ts';
 import { listAddresses } from '../host/network/node-addresses.ts';
@@ -16,6 +17,8 @@ interface ClusterSettings {
   secondaryNodeIp?: string | undefined;
   podCidr: string;
   serviceCidr: string;
+  /** Set if it is not the default one. */
+  dnsDomain?: string | undefined;
   /** URL of the socket of the container runtime, with the scheme unix://. */
   runtimeEndpoint: string;
   /** Resolver configuration for pods, if /etc/resolv.conf is not suitable. */
@@ -35,7 +38,7 @@ export interface StoreMember extends Omit<ControlPlane, 'peerUrl'> {
 
 export function apiserverComponent(
   paths: ClusterPaths,
-  settings: Pick<ClusterSettings, 'nodeIp' | 'serviceCidr'>,
+  settings: Pick<ClusterSettings, 'nodeIp' | 'serviceCidr' | 'dnsDomain'>,
   member: StoreMember,
 ): Component {
   const pki = (name: string): string => join(paths.pki, name);
@@ -63,7 +66,7 @@ export function apiserverComponent(
       `--service-cluster-ip-range=${settings.serviceCidr}`,
       `--service-account-key-file=${pki('sa.pub')}`,
       `--service-account-signing-key-file=${pki('sa.key')}`,
-      '--service-account-issuer=https://kubernetes.default.svc.cluster.local',
+      `--service-account-issuer=https://kubernetes.default.svc.${settings.dnsDomain ?? defaultDnsDomain}`,
       '--enable-bootstrap-token-auth=true',
       `--proxy-client-cert-file=${pki('front-proxy-client.crt')}`,
       `--proxy-client-key-file=${pki('front-proxy-client.key')}`,
@@ -139,6 +142,7 @@ export interface KubeletSettings
     'nodeName' | 'nodeIp' | 'secondaryNodeIp' | 'podCidr' | 'runtimeEndpoint' | 'resolvConf'
   > {
   clusterDns: string;
+  dnsDomain?: ClusterSettings['dnsDomain'];
 }
 
 /** @param more additional flags, such as those for certificates */
@@ -161,6 +165,7 @@ export function kubeletComponent(paths: ClusterPaths, settings: KubeletSettings,
       ...more,
       `--cluster-cidr=${settings.podCidr}`,
       `--cluster-dns=${settings.clusterDns}`,
+      ...(settings.dnsDomain === undefined ? [] : [`--cluster-domain=${settings.dnsDomain}`]),
       ...(settings.resolvConf === undefined ? [] : [`--resolv-conf=${settings.resolvConf}`]),
       `--container-runtime-endpoint=${settings.runtimeEndpoint}`,
     ],

@@ -192,6 +192,13 @@ test('passes both ranges and addresses with dual stack, and puts IPv6 addresses 
   expect(apiserverNames(host).ipAddresses).toEqual(['127.0.0.1', 'fd00:2::1', '2001:db8::2', '192.0.2.2']);
 });
 
+test('passes a custom DNS domain to the kubelet, the tokens and the certificate', () => {
+  const host = { ...plane, cluster: { ...cluster, networking: { ...cluster.networking, dnsDomain: 'lab.test' } } };
+  expect(flagsOf(host, 'kubelet')).toContain('--cluster-domain=lab.test');
+  expect(flagsOf(host, 'apiserver')).toContain('--service-account-issuer=https://kubernetes.default.svc.lab.test');
+  expect(apiserverNames(host).dnsNames).toContain('kubernetes.default.svc.lab.test');
+});
+
 test('passes no flag for IPv6 or a proxy mode in a default cluster', () => {
   expect(
     hostDaemons(paths, plane)

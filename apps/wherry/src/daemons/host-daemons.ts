@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { joinHostPort } from '@wherry/basics';
-import { announcedAddress, apiPort, dnsServiceIp } from '../config/cluster-configuration.ts';
+import { announcedAddress, apiPort, customDnsDomain, dnsServiceIp } from '../config/cluster-configuration.ts';
 import { canonicalRanges, familiesOf } from '../config/cluster-ranges.ts';
 import { type DaemonName, withExtraArgs } from '../config/extra-args.ts';
 import { controlPlaneLabel, type Host, controlPlanesOf, type Component } from '../config/host.ts';
@@ -39,7 +39,8 @@ export function hostDaemons(paths: ClusterPaths, host: Host): Component[] {
   const podCidr = canonicalRanges(networking.podSubnet);
   const serviceCidr = canonicalRanges(networking.serviceSubnet);
   const clusterDns = dnsServiceIp(host.cluster);
-  const settings = { ...host, podCidr, serviceCidr, clusterDns, resolvConf: resolvConfForPods() };
+  const dnsDomain = customDnsDomain(host.cluster);
+  const settings = { ...host, podCidr, serviceCidr, clusterDns, dnsDomain, resolvConf: resolvConfForPods() };
   const members = storeMembers(host);
   const replicas = members.slice(0, maxReplicas);
   const extraArgs = extraArgsOf(host);

@@ -55,7 +55,8 @@ export function chooseVersions(served: readonly ListedKind[]): ListedKind[] {
 
 /** Returns the kind of a definition, unless a list could make the server call a conversion webhook. */
 export function customKindOf({ spec }: CustomResourceDefinition): ListedKind | undefined {
-  const version = spec.versions.find(({ served }) => served);
+  const served = spec.versions.filter((one) => one.served);
+  const version = served.find(({ storage }) => storage) ?? served[0];
   if (version === undefined || spec.conversion?.strategy === 'Webhook') return undefined;
   const { kind, plural } = spec.names;
   return { apiVersion: `${spec.group}/${version.name}`, kind, plural, isNamespaced: spec.scope === 'Namespaced' };

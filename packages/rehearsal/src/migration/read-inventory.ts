@@ -14,6 +14,9 @@ interface Reading {
   readonly gaps: string[];
 }
 
+/** The text of a report shortens a longer sentence. */
+const kindsInSentence = 40;
+
 /**
  * Lists the objects that would move to a new cluster.
  * @param namespace is read if the user may not list the pods of all namespaces
@@ -34,7 +37,8 @@ export async function readInventory(get: Get, namespace: string, nowMs: number):
     ...(await listKinds({ ...reading, get: (path) => get(path, onlyMetadata) }, customKinds, reduceCustom)),
   ];
   const { forbidden, gaps } = reading;
-  if (forbidden.length > 0) gaps.unshift(`You may not list ${forbidden.toSorted().join(', ')}.`);
+  forbidden.sort();
+  while (forbidden.length > 0) gaps.push(`You may not list ${forbidden.splice(0, kindsInSentence).join(', ')}.`);
   if (onlyNamespace !== undefined)
     gaps.unshift(`You may not list the pods of all namespaces, so only the namespace ${onlyNamespace} was read.`);
   const servedKinds = builtIn.map(({ apiVersion, kind }) => `${apiVersion}/${kind}`);

@@ -15,7 +15,7 @@ export interface Upstream extends SimulatedTarget {
   /** Runs stock kubectl as an administrator. */
   kubectl(args: string[], input?: string): Promise<string>;
   /** Runs the command, by default as an administrator, and checks in the audit log that it has only read. */
-  rehearse(args: string[], options?: { input?: string; user?: string }): Promise<RehearsalReport>;
+  rehearse<Report = RehearsalReport>(args: string[], options?: { input?: string; user?: string }): Promise<Report>;
 }
 
 /** Only the command uses this group. */
@@ -64,7 +64,7 @@ export async function startUpstream(resources: AsyncDisposableStack): Promise<Up
     expect(stdout, stderr).not.toBe('');
     const verbs = (await readVerbs(auditLog)).slice(earlier.length);
     expect.soft(new Set(verbs), 'the verbs in the audit log').toEqual(new Set(['get', 'list']));
-    return JSON.parse(stdout) as RehearsalReport;
+    return JSON.parse(stdout) as never;
   };
   return {
     client,

@@ -50,7 +50,8 @@ function formatFindings(findings: readonly MigrationFinding[]): string[] {
     const places = alike
       .filter(({ managedBy }) => managedBy !== undefined)
       .map(({ object, managedBy, changeIn }) => `${object?.name} is managed by ${managedBy}. Change ${changeIn}.`);
-    return paragraph(firstOf(names, maxNames).join(', ')) + details + field('Where', ...firstOf(places, maxNames));
+    const title = firstOf(names, maxNames).map((name) => paragraph(name));
+    return title.join('') + details + field('Where', ...firstOf(places, maxNames));
   });
 }
 

@@ -4,6 +4,7 @@ import { changedFixedFields } from '../../config/change-settings.ts';
 import {
   type ClusterConfiguration,
   configurationProblems,
+  customDnsDomain,
   defaultClusterConfiguration,
 } from '../../config/cluster-configuration.ts';
 import { canonicalRanges } from '../../config/cluster-ranges.ts';
@@ -32,6 +33,7 @@ export function upConfigurationProblems({ cluster, init = {} }: Partial<Configur
   ];
   const changed = cluster === undefined ? [] : changedFixedFields(defaultClusterConfiguration(), cluster);
   const fixed = changed.filter((field) => field !== 'networking');
+  if (cluster !== undefined && customDnsDomain(cluster) !== undefined) fixed.push('networking.dnsDomain');
   return [
     ...[...fixed, ...fields].map((field) => `--config: "wherry up" does not support ${field}; use "wherry init"`),
     ...(cluster === undefined ? [] : configurationProblems(cluster)),

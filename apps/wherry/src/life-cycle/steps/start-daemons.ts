@@ -8,7 +8,7 @@ import { chooseNodejsSource } from '../../add-ons/images/node-image.ts';
 import { type AddOnResult, keepAddOnsCurrent } from '../../add-ons/keep-add-ons-current.ts';
 import { checkReplacements } from '../../checks/check-restart.ts';
 import { warningTexts } from '../../checks/host-checks.ts';
-import { dnsServiceIp } from '../../config/cluster-configuration.ts';
+import { customDnsDomain, dnsServiceIp } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import type { DaemonName } from '../../config/extra-args.ts';
 import type { Host, Component } from '../../config/host.ts';
@@ -134,7 +134,8 @@ export function updateAddOns(
   admin: RestClient,
   names: readonly string[] = addOns.map(({ name }) => name),
 ): Promise<AddOnResult[]> {
+  const dnsDomain = customDnsDomain(host.cluster);
   const dnsAddress = dnsServiceIp(host.cluster);
   const volumeFolder = join(paths.state, 'local-path');
-  return keepAddOnsCurrent(admin, { names, imageOf: images.of, dnsAddress, volumeFolder, progress });
+  return keepAddOnsCurrent(admin, { names, imageOf: images.of, dnsAddress, dnsDomain, volumeFolder, progress });
 }

@@ -13,6 +13,7 @@ test('every test file is in a suite, and only the comparisons with upstream wait
   expect([outside('all').toSorted(), outside('soak')]).toEqual([
     [
       'test/cluster/rehearse/upstream/apply.test.ts',
+      'test/cluster/rehearse/upstream/migration.test.ts',
       'test/cluster/rehearse/upstream/nodes.test.ts',
       'test/cluster/why/real/upstream.test.ts',
     ],

@@ -48,6 +48,14 @@ export const nodeSuites: readonly Suite[] = [
     programs: [...containerd, 'openssl'],
   },
   {
+    name: 'registries',
+    level: 'all',
+    minutes: 3,
+    files: 'test/node/runtimes/registries.test.ts',
+    covers: ['apps/wherry/src/runtimes', 'apps/kubelet/src/images'],
+    programs: [...containerd, 'openssl', 'docker-registry'],
+  },
+  {
     name: 'csi',
     level: 'all',
     minutes: 5,

@@ -103,7 +103,7 @@ const administrationCommands: readonly UngroupedEntry[] = [
   },
   {
     name: 'registries',
-    summary: 'Configure the container runtime of this host with the mirrors and authorities in registries.yaml',
+    summary: 'Configure this host with the mirrors, logins and TLS settings in registries.yaml',
     load: async () => (await import('./commands/operate/registries-command.ts')).registriesCommand,
   },
   {

@@ -37,7 +37,9 @@ function describeHosts({ maxPods = '50', caFile = authority } = {}): void {
     role: 'worker',
     nodeRegistration: { kubeletExtraArgs: { 'max-pods': maxPods } },
     hostBackup: { volumes: true, directory: '/var/lib/copies' },
-    registries: { configs: { 'registry.test': { tls: { ca_file: caFile } } } },
+    registries: {
+      configs: { 'registry.test': { tls: { ca_file: caFile }, auth: { username: 'ann', password: 'open-sesame' } } },
+    },
   };
   owner.describe([otherTarball, ownTarball], { fields: { host1: { hostBackup: { keys: false } }, host2 } });
 }
@@ -56,12 +58,14 @@ test('new hosts get the tarball of their architecture, and their settings', asyn
   expect(recordOf(hosts.all[0]!)).not.toHaveProperty('hostBackup');
   expect(recordOf(worker)).toHaveProperty('hostBackup', { volumes: true, directory: '/var/lib/copies' });
   expect(worker.read('/etc/docker/certs.d/registry.test/wherry-ca.crt')).toBe(worker.read(authority));
+  expect(worker.read('/var/lib/wherry/kubelet/registry-logins.json')).toContain('open-sesame');
+  expect(output + worker.read('/var/log/sudo.log')).not.toContain('open-sesame');
   for (const host of hosts.all) expect(host.read('/var/log/sudo.log')).toContain('/dev/stdin --install-missing');
 });
 
 test('a second run does nothing', async () => {
   const { stdout, stderr } = await owner.apply('--update-settings', '--drain');
-  expect(stderr).toBe('');
+  expect(stderr).toMatch(/^ {2}warn \S+ contains logins for registries, and other users can read it; .*\n$/);
   expect(stdout.match(/ none /g)).toHaveLength(2);
 });
 
@@ -77,6 +81,7 @@ test('a host that rejects its registries keeps the earlier ones', async () => {
   describeHosts({ caFile: '/missing.pem' });
   expect((await owner.apply('--update-settings')).stderr).toContain('no certificate was read from /missing.pem');
   expect(worker.read('/etc/wherry/registries.yaml')).toContain(authority);
+  expect(await worker.ok(['stat', '--format=%a', '/etc/wherry/registries.yaml'])).toContain('600');
 });
 
 test('a pod without a controller stops an upgrade with --drain', async () => {

@@ -94,6 +94,12 @@ test('the error of a pull contains the reason for each of the credentials, and n
   expect(await pull()).toMatchObject({ error: 'anonymous: no login is wrong' });
 });
 
+test('the error of a pull contains no identity token', async () => {
+  vi.spyOn(engine, 'pull').mockRejectedValueOnce(new Error('sesame has expired'));
+  const login = { username: '', password: '', identityToken: 'sesame', server: 'r.example.com', secret: undefined };
+  expect((await images.pull(image, [login]))?.error).toContain('[redacted] has expired');
+});
+
 const loginOfNode = (username: string) => findNodeCredentials(image, { auths: { 'r.example.com': { username } } });
 
 test('all pods can use an image that was pulled with the login of the node', async () => {

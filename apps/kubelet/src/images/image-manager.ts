@@ -160,7 +160,8 @@ export class ImageManager {
 /** Removes a password from the message of a failed pull. It quotes the registry's answer, and becomes an event. */
 function hidePassword(message: string, credentials: RegistryCredentials | undefined): string {
   if (credentials === undefined) return message;
-  const { username, password } = credentials;
+  const { username, password, identityToken } = credentials;
+  if (identityToken !== undefined) return message.replaceAll(identityToken, '[redacted]');
   const hidden = message.replaceAll(Buffer.from(`${username}:${password}`).toString('base64'), '[redacted]');
   return password.length < minHiddenLength ? hidden : hidden.replaceAll(password, '[redacted]');
 }

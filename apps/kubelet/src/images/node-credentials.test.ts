@@ -30,3 +30,17 @@ test('a damaged file is skipped, and reported without its content', async () => 
   ]);
   expect(warn.mock.calls).toEqual([[{ path, reason: 'invalid JSON' }, 'registry logins not read']]);
 });
+
+test('the logins of registries.yaml come first, and those of * serve registries without an entry', async () => {
+  const entry = (registry: string, server: string) => ({
+    registry,
+    logins: [{ server, username: 'file', password: 'p' }],
+  });
+  const registries = [entry('*', 'mirror'), entry('r.example.com', 'near'), entry('nas', 'nas')];
+  writeFileSync(join(folder, 'registry-logins.json'), JSON.stringify({ version: 1, registries }));
+  const logins = async (image: string): Promise<string[]> =>
+    (await readNodeCredentials(image, folder, { warn() {} }, folder)).map((one) => `${one.username}@${one.server}`);
+  expect(await logins('r.example.com/web')).toEqual(['file@near', 'home@r.example.com']);
+  for (const image of ['r.example.com:5000/web', 'nas/on-docker-hub'])
+    expect(await logins(image)).toEqual(['file@mirror']);
+});

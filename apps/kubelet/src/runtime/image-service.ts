@@ -57,8 +57,12 @@ export interface ImageStatus extends Image {
 export interface RegistryLogin {
   readonly username: string;
   readonly password: string;
-  /** The address of the image's registry, to which alone the login is sent. */
+  /** A refresh token of OAuth 2, instead of the name and the password. */
+  readonly identityToken?: string;
+  /** The address of the image's registry or of a mirror. containerd sends the login to no other. */
   readonly server: string;
+  /** Docker sends a login to all its mirrors of Docker Hub. If this list lacks one of their hosts, the pull fails. */
+  readonly allowedMirrors?: readonly string[];
 }
 
 export interface ImageEvent {

@@ -15,7 +15,6 @@ import {
   string,
   type Typed,
 } from '@wherry/apimachinery';
-import { parseAllDocuments } from 'yaml';
 import {
   type ClusterConfiguration,
   configurationVersion,
@@ -25,6 +24,7 @@ import {
 import type { ExtraArg } from './extra-args.ts';
 import { clusterSettings, hostSettings } from './setting-table.ts';
 import { type SettingType, type Section, isSetting } from './setting.ts';
+import { parseYamlDocuments } from './yaml-documents.ts';
 
 // All single values are pointers, so that an empty text or 0 is validated like any other value.
 const text = pointer(string);
@@ -152,17 +152,21 @@ function fieldsOf(section: Section): Record<string, OptionalField> {
 
 function parseDocuments(content: string, path: string, kinds: Kinds): Map<string, JsonMap> {
   const found = new Map<string, JsonMap>();
-  for (const document of parseAllDocuments(content)) {
-    const [error] = document.errors ?? [];
-    if (error !== undefined) throw new Error(`${path}: ${error.message.split('\n')[0]?.replace(/:$/, '')}`);
-    const value: unknown = document.toJS({ maxAliasCount: 100 });
-    if (value === null || value === undefined) continue;
+  for (const value of parseYaml(content, path)) {
     const { kind, fields } = parseDocument(value, path, kinds);
     if (found.has(kind)) throw new Error(`${path}: the file contains more than one ${kind}`);
     found.set(kind, fields);
   }
   if (found.size === 0) throw new Error(`${path}: the file contains no configuration`);
   return found;
+}
+
+function parseYaml(content: string, path: string): unknown[] {
+  try {
+    return parseYamlDocuments(content);
+  } catch (error) {
+    throw new Error(`${path}: ${(error as Error).message}`, { cause: error });
+  }
 }
 
 function parseDocument(value: unknown, path: string, kinds: Kinds): { kind: string; fields: JsonMap } {

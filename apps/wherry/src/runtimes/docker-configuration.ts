@@ -25,30 +25,46 @@ export interface DockerChange {
  * @throws {CliError} if the engine does not accept the setting; its configuration is then unchanged
  */
 export async function changeDockerConfiguration(endpoint: string, wanted: DockerChange): Promise<void> {
-  const pid = Number(readFileIfExists(pidPath));
-  if (endpoint !== defaultDockerEndpoint || commandLineOf(pid)?.[0]?.endsWith('dockerd') !== true)
-    throw new CliError(`${wanted.name} can be set only for the dockerd in ${pidPath}; configure ${endpoint} yourself`);
+  const { pid } = findDockerd(endpoint, wanted.name);
   const before = readFileIfExists(dockerConfigurationPath);
-  const mode = before === undefined ? 0o644 : statSync(dockerConfigurationPath).mode & 0o777;
-  const text = `${JSON.stringify(wanted.change(parseSettings(before)), null, 2)}\n`;
-  mkdirSync(dirname(dockerConfigurationPath), { recursive: true });
-  writeFileAtomicallySync(dockerConfigurationPath, text, { mode });
+  writeDockerSettings(wanted.change(parseSettings(before)));
   signalProcess(pid, 'SIGHUP');
   if (await poll(() => wanted.isInForce(), { timeoutMs: reloadTimeoutMs, intervalMs: 500 })) return;
   if (before === undefined) rmSync(dockerConfigurationPath);
-  else writeFileAtomicallySync(dockerConfigurationPath, before, { mode });
+  else writeConfiguration(before);
   throw new CliError(`Docker did not accept ${wanted.name}, so ${dockerConfigurationPath} is unchanged; see its log`);
+}
+
+/** Returns the process that reads daemon.json. @throws {CliError} if the engine on the endpoint is another one */
+export function findDockerd(endpoint: string, setting: string): { pid: number; args: string[] } {
+  const pid = Number(readFileIfExists(pidPath));
+  const [program = '', ...args] = commandLineOf(pid) ?? [];
+  if (endpoint !== defaultDockerEndpoint || !program.endsWith('dockerd'))
+    throw new CliError(`${setting} can be set only for the dockerd in ${pidPath}; configure ${endpoint} yourself`);
+  return { pid, args };
 }
 
 export function readDockerSettings(): DockerSettings {
   return parseSettings(readFileIfExists(dockerConfigurationPath));
 }
 
+export function writeDockerSettings(settings: DockerSettings): void {
+  writeConfiguration(`${JSON.stringify(settings, null, 2)}\n`);
+}
+
+function writeConfiguration(text: string): void {
+  const mode = statSync(dockerConfigurationPath, { throwIfNoEntry: false })?.mode ?? 0o644;
+  mkdirSync(dirname(dockerConfigurationPath), { recursive: true });
+  writeFileAtomicallySync(dockerConfigurationPath, text, { mode: mode & 0o777 });
+}
+
 function parseSettings(text: string | undefined): DockerSettings {
   try {
     return JSON.parse(text?.trim() || '{}') as DockerSettings;
   } catch (error) {
-    throw new CliError(`${dockerConfigurationPath} is not valid JSON: ${(error as Error).message}`);
+    // The rest of the message can quote the password of a proxy.
+    const place = / \(line \d+ column \d+\)$/.exec((error as Error).message)?.[0] ?? '';
+    throw new CliError(`${dockerConfigurationPath} is not valid JSON${place}`);
   }
 }
 

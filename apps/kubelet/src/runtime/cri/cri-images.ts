@@ -51,7 +51,12 @@ export class CriImages implements ImageService {
 
   /** CRI runtimes ask the registry at each pull, also for a digest that they have. */
   async verifyLogin(name: string, login: RegistryLogin | undefined, signal?: AbortSignal): Promise<void> {
-    const auth = login && { username: login.username, password: login.password, serverAddress: registryUrl(login) };
+    const auth = login && {
+      username: login.username,
+      password: login.password,
+      identityToken: login.identityToken,
+      serverAddress: registryUrl(login),
+    };
     await converted(
       this.#cri.images.call(
         'PullImage',
@@ -111,7 +116,7 @@ function imageOf({ id, repoTags, repoDigests, size }: CriImage): Image {
   return { id, tags: repoTags, digests: repoDigests, sizeBytes: size };
 }
 
-/** containerd sends a login only to the host of this URL, and so never to a mirror. */
+/** containerd sends a login only to the host of this URL. */
 function registryUrl({ server }: RegistryLogin): string {
   return server === 'https://index.docker.io/v1/' ? 'https://registry-1.docker.io' : `https://${server}`;
 }

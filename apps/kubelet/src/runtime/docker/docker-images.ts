@@ -14,6 +14,7 @@ import type {
   ImageEventHandler,
   ImageEvent,
 } from '../image-service.ts';
+import { RuntimeError } from '../runtime-error.ts';
 import type { DockerClients } from './engine/docker-client.ts';
 import { ignoreNotFound, waitForSuccess } from './engine/engine-error.ts';
 import { followEngineEvents } from './engine/events.ts';
@@ -66,6 +67,7 @@ export class DockerImages implements ImageService {
   }
 
   async pull(name: string, login: RegistryLogin | undefined, signal?: AbortSignal): Promise<void> {
+    await this.#checkMirrors(login);
     const options = { ...registryOptions(login), ...(signal && { abortSignal: signal }) };
     // Without a tag, Docker would pull all tags.
     const progress = await this.#dockerWithoutTimeout.pull(withDefaultTag(name), options);
@@ -74,6 +76,18 @@ export class DockerImages implements ImageService {
 
   async verifyLogin(name: string, login: RegistryLogin | undefined): Promise<void> {
     await this.#docker.getImage(name).distribution(registryOptions(login));
+  }
+
+  /** The owner of the host can add a mirror at any time. */
+  async #checkMirrors(login: RegistryLogin | undefined): Promise<void> {
+    const allowed = login?.allowedMirrors;
+    if (allowed === undefined) return;
+    const info = (await this.#docker.info()) as { RegistryConfig?: { Mirrors?: string[] | null } };
+    const other = info.RegistryConfig?.Mirrors?.map((url) => new URL(url).host).find((host) => !allowed.includes(host));
+    if (other !== undefined)
+      throw new RuntimeError(
+        `the login in registries.yaml is not used, because Docker would send it to the mirror ${other}`,
+      );
   }
 
   async remove(name: string): Promise<void> {
@@ -135,7 +149,13 @@ function imageOf({ Id, RepoTags, RepoDigests, Size }: Docker.ImageInfo | Docker.
 }
 
 function registryOptions(login: RegistryLogin | undefined): { authconfig?: Docker.AuthConfigObject } {
-  return login
-    ? { authconfig: { username: login.username, password: login.password, serveraddress: login.server } }
-    : {};
+  if (login === undefined) return {};
+  const { username, password, identityToken, server } = login;
+  const authconfig = {
+    username,
+    password,
+    serveraddress: server,
+    ...(identityToken && { identitytoken: identityToken }),
+  };
+  return { authconfig };
 }

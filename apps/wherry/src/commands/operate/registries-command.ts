@@ -10,9 +10,9 @@ import { registriesPath } from '../../runtimes/registries-file.ts';
 
 export const registriesCommand: CommandSpec = defineCommand({
   name: 'registries',
-  summary: 'Configure the container runtime of this host with the mirrors and authorities in registries.yaml',
+  summary: 'Configure this host with the mirrors, logins and TLS settings in registries.yaml',
   usage: '[flags]',
-  description: `Configure the container runtime of this host with the mirrors and authorities in /etc/wherry/registries.yaml.
+  description: `Configure this host with the mirrors, logins and TLS settings in /etc/wherry/registries.yaml, which has the format of k3s.
 
 "up", "init" and "join" do this too. Run this command after you have changed or removed the file. Nothing restarts.`,
   flags: { home: string('Directory of the cluster, if it was created with --home') },

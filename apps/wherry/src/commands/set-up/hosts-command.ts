@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
   bool,
@@ -10,9 +11,10 @@ import {
   UsageError,
 } from '@wherry/command-line';
 import { withPlainErrors } from '../../checks/host-checks.ts';
+import { Progress } from '../../host/progress.ts';
 import { applyPlan, preparePlan } from '../../life-cycle/remote-hosts/apply.ts';
 import { changedNames } from '../../life-cycle/remote-hosts/host-settings.ts';
-import { type HostsFile, parseHostsFile } from '../../life-cycle/remote-hosts/hosts-file.ts';
+import { hasRegistryLogins, type HostsFile, parseHostsFile } from '../../life-cycle/remote-hosts/hosts-file.ts';
 import type { Plan } from '../../life-cycle/remote-hosts/plan.ts';
 import { prepareRemoval, removalWarnings, removeHost } from '../../life-cycle/remote-hosts/remove-host.ts';
 import type { SshAccess } from '../../life-cycle/remote-hosts/ssh.ts';
@@ -131,8 +133,15 @@ async function readSharedFlags({
   if (flags['drain-timeout'] < 1_000 || flags['drain-timeout'] > maxDrainMs)
     throw new UsageError('--drain-timeout must be between 1s and 24h');
   const file = parseHostsFile(await readInput(flags.filename, io), resolve(io.cwd, flags.filename));
+  if (flags.filename !== '-' && hasRegistryLogins(file)) warnIfReadable(resolve(io.cwd, flags.filename));
   const sudoPassword = await sudoPasswordFrom(io, flags['sudo-password-stdin']);
   return { file, access: { sshConfig: flags['ssh-config'] || undefined, sudoPassword } };
+}
+
+function warnIfReadable(path: string): void {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (process.platform === 'win32' || !stats?.isFile() || (stats.mode & 0o044) === 0) return;
+  new Progress().warn(`${path} contains logins for registries, and other users can read it; change its mode to 600`);
 }
 
 function printPlan({ hosts }: Plan, out: (text: string) => void): void {

@@ -1,6 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
 import { isMap } from '@wherry/apimachinery';
 import { CliError } from '@wherry/command-line';
-import { parseDocument, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import { isSameSettings } from '../../config/change-settings.ts';
 import { withoutOwnEndpoint } from '../../config/cluster-configuration.ts';
 import type { ExtraArg } from '../../config/extra-args.ts';
@@ -10,6 +11,8 @@ import { removeEmptyFields } from '../../config/settings.ts';
 import { toSocketUrl } from '../../host/choose-runtime.ts';
 import { splitAddresses } from '../../host/network/node-addresses.ts';
 import type { Progress } from '../../host/progress.ts';
+import { parseRegistries } from '../../runtimes/registries-file.ts';
+import { decodeRegistries } from '../../runtimes/registries/decode.ts';
 import type { HostMessage } from './host-messages.ts';
 import { type FoundHost, registriesFile } from './host-state.ts';
 import type { HostsFile } from './hosts-file.ts';
@@ -84,7 +87,8 @@ async function changeSettings(host: FoundHost, { assignments, registries }: Sett
 /** A file that the host rejects must not stay, because the next run would regard it as applied. */
 const replaceRegistries = [
   `file=${registriesFile}`,
-  'put() { printf "%s\\n" "$1" > $file.new; sync $file.new; mv $file.new $file; }',
+  // The file can contain logins. printf and test are part of the shell, so no process has them as arguments.
+  'put() { rm -f $file.new; (umask 077; printf "%s\\n" "$1" > $file.new); sync $file.new; mv $file.new $file; }',
   'before=$(test ! -e $file || cat $file)',
   'undo() { if test -n "$before"; then put "$before"; else rm $file; fi; }',
   'wanted=$(cat)',
@@ -113,8 +117,12 @@ function assignmentsOf(row: SettingRow, wanted: object, present: object): string
 
 function hasOtherRegistries({ registries, registriesText }: FoundHost): boolean {
   if (registries === undefined) return false;
-  const present = parseDocument(registriesText);
-  return present.errors.length > 0 || !isSameSettings(registries, present.toJS() ?? {});
+  try {
+    return !isDeepStrictEqual(decodeRegistries(registries), parseRegistries(registriesText));
+  } catch {
+    // The hosts file has been checked, so an invalid file on the host differs from it.
+    return true;
+  }
 }
 
 function differences(wanted: unknown, present: unknown, path: readonly string[]): string[] {

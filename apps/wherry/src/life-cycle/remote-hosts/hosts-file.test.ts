@@ -77,3 +77,11 @@ test('any invalid entry gets a message that names the file', () => {
     }),
   );
 });
+
+test.each(['*sesame', '|sesame', '!a!sesame', '"a" sesame'])(
+  'the error for the password %s does not quote it',
+  (password) => {
+    const text = `registries:\n  configs:\n    a.io:\n      auth:\n        password: ${password}\n`;
+    expect(() => parseHostsFile(text, '/f')).toThrow(/^\/f: (?!.*sesame).*quotes$/);
+  },
+);

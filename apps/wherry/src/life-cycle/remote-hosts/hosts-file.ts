@@ -9,7 +9,7 @@ import { hostSettings } from '../../config/setting-table.ts';
 import { rowsOf, valueProblems } from '../../config/setting.ts';
 import type { Settings } from '../../config/settings.ts';
 import { defaultDockerEndpoint } from '../../host/paths.ts';
-import { checkRegistries } from '../../runtimes/registries-file.ts';
+import { decodeRegistries } from '../../runtimes/registries/decode.ts';
 import { initOptions, initProblems } from '../create/init-options.ts';
 
 export interface ListedHost extends HostListEntry {
@@ -54,6 +54,11 @@ export function parseHostsFile(text: string, path: string): HostsFile {
   };
 }
 
+export function hasRegistryLogins({ hosts }: HostsFile): boolean {
+  const configs = hosts.flatMap(({ registries }) => [...decodeRegistries(registries).configs.values()]);
+  return configs.some(({ login }) => login !== undefined);
+}
+
 function entryProblems({ ssh = '', role = '', nodeIP, nodeRegistration }: HostListEntry): string[] {
   const problems = initProblems(initOptions({ nodeIp: nodeIP }, { init: { nodeRegistration } }, placeholders));
   if (!destinationPattern.test(ssh) || /^[^:]+:\d+$/.test(ssh))
@@ -76,7 +81,7 @@ function settingProblems(entry: HostListEntry, cluster: ClusterConfiguration): s
 
 function registriesProblems(registries: unknown): string[] {
   try {
-    checkRegistries(registries);
+    decodeRegistries(registries, 'registries');
     return [];
   } catch (error) {
     return [(error as Error).message];

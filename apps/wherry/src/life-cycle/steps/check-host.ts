@@ -13,7 +13,8 @@ import { listAddresses, type NodeAddresses } from '../../host/network/node-addre
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { gatherRuntime } from '../../runtimes/engine-facts.ts';
-import { readRegistriesFile } from '../../runtimes/registries-file.ts';
+import { checkRegistries } from '../../runtimes/apply-registries.ts';
+import { protectRegistriesFile, readRegistriesFile } from '../../runtimes/registries-file.ts';
 import { requireStore } from '../../store/missing-store.ts';
 import { checksOfPrograms, installNodePrograms } from './install-missing.ts';
 import { hasStoreData } from './start-control-plane.ts';
@@ -43,7 +44,8 @@ export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Pr
   const conflict = hostConflict(existing, { verb, role, nodeName });
   if (conflict !== undefined) failOnProblems([conflict]);
   if (existing === undefined && hasStoreData(paths)) failOnProblems([leftoverStoreMessage]);
-  readRegistriesFile(paths);
+  protectRegistriesFile(paths, new Progress());
+  const registries = readRegistriesFile(paths);
   const flag = verb === 'init' ? '--apiserver-advertise-address' : '--node-ip';
   const missing = listAddresses(options).filter((address) => !hasAddress(address));
   failOnProblems(missing.map((address) => `${flag} ${address} is not an address of this host`));
@@ -60,6 +62,7 @@ export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Pr
   const machine = await checkMachine(query);
   const findings = machine.findings.filter(({ check }) => check !== 'live-restore' || !options.liveRestore);
   failOnProblems(blockingProblems(findings, options.ignorePreflightErrors));
+  if (registries !== undefined) await checkRegistries(paths, options.runtimeEndpoint, registries);
   return warningTexts(findings);
 }
 

@@ -70,6 +70,7 @@ function pullCommands(view: ClusterView, pod: Pod, container: string, remedy: Pu
     {
       loginOrMirror: `The limit ends by itself, and a mirror avoids it. ${onNode} name one ${inFile}`,
       authority: `${onNode} name the certificate of the CA as ca_file ${inFile}`,
+      plainHttp: `${onNode} give the registry an endpoint with http:// under mirrors ${inFile}`,
       certificate: `Check the names and dates in the certificate of the registry. ${onNode} check the clock.`,
       dns: `${onNode} check the DNS servers in /etc/resolv.conf, and the proxy of the container runtime.`,
       network: `Check that the registry runs. ${onNode} check the firewall, and the proxy of the container runtime.`,
@@ -78,7 +79,7 @@ function pullCommands(view: ClusterView, pod: Pod, container: string, remedy: Pu
   );
   if (remedy === 'loginOrMirror')
     return `${advice}\n${onlyIf('If you have a login with a higher limit', loginCommands(view, pod))}`;
-  if (remedy === 'authority' || remedy === 'certificate') return advice;
+  if (['authority', 'plainHttp', 'certificate'].includes(remedy)) return advice;
   return `${advice}\n${onlyIf('If the name of the image or its registry is wrong', imageCommands(view, pod, container))}`;
 }
 

@@ -12,6 +12,7 @@ const status = (text: string, path = 'shop/manifests/1'): string =>
   `rpc error: code = Unknown desc = unexpected status from HEAD request to https://registry.example/v2/${path}: ${text}`;
 const limit = 'error from registry: pull rate limit reached';
 const authority = 'tls: failed to verify certificate: x509: certificate signed by unknown authority';
+const plainHttp = 'http: server gave HTTP response to HTTPS client';
 const dns = 'lookup registry.example on 127.0.0.53:53: read udp 127.0.0.1:54291->127.0.0.53:53: i/o timeout';
 
 const rows: Record<keyof typeof pullProblems, Row> = {
@@ -27,8 +28,9 @@ const rows: Record<keyof typeof pullProblems, Row> = {
     similar: [dns, 'unexpected digest sha256:a429b', status('404 Not Found', 'toomanyrequests/manifests/429')],
   },
   authority: { matches: [authority], similar: ['x509: certificate has expired or is not yet valid'] },
+  plainHttp: { matches: [plainHttp], similar: [authority] },
   certificate: {
-    matches: ['x509: certificate is valid for a, not b', 'http: server gave HTTP response to HTTPS client'],
+    matches: ['x509: certificate is valid for a, not b'],
     similar: ['docker.io/shop/x509-tls:1: not found', 'net/http: TLS handshake timeout'],
   },
   dns: {
@@ -41,7 +43,10 @@ const rows: Record<keyof typeof pullProblems, Row> = {
   },
   missingOrPrivate: {
     matches: ['pull access denied, repository does not exist or may require authorization'],
-    similar: ['layer does not exist'],
+    similar: [
+      'layer does not exist',
+      'repository does not exist or may require authorization: authorization failed: no basic auth credentials',
+    ],
   },
   login: {
     matches: [status('403 Forbidden'), 'unauthorized: authentication required', 'error from registry: denied'],
@@ -71,6 +76,7 @@ test.for(Object.keys(pullProblems) as (keyof typeof rows)[])(
 test.for([
   { message: limit, reason: 'ImagePull', repair: /mirror.*docker-registry/s },
   { message: authority, reason: 'RegistryUnreachable', repair: /ca_file in \S+registries.yaml/ },
+  { message: plainHttp, reason: 'RegistryUnreachable', repair: /http:.* mirrors in \S+registries.yaml/ },
   { message: dns, reason: 'RegistryUnreachable', repair: /DNS.*proxy/ },
 ])('the repair fits the error $message', async ({ message, reason, repair }) => {
   const containerStatuses = [{ name: 'app', state: { waiting: { reason: 'ErrImagePull', message } } }];

@@ -5,7 +5,16 @@ export interface PullProblem {
   readonly reason: Reason;
   /** Continues a sentence whose subject is the image. */
   readonly message: string;
-  readonly remedy: 'image' | 'login' | 'loginOrMirror' | 'authority' | 'certificate' | 'dns' | 'network' | 'unknown';
+  readonly remedy:
+    | 'image'
+    | 'login'
+    | 'loginOrMirror'
+    | 'authority'
+    | 'plainHttp'
+    | 'certificate'
+    | 'dns'
+    | 'network'
+    | 'unknown';
 }
 
 /** The first pattern that matches the state of a container and its error counts. */
@@ -46,8 +55,14 @@ export const pullProblems = {
     message: 'cannot be pulled, because the node does not trust the certificate authority of its registry',
     remedy: 'authority',
   },
+  plainHttp: {
+    pattern: /HTTP response to HTTPS client/,
+    reason: 'RegistryUnreachable',
+    message: 'cannot be pulled, because its registry answers with plain HTTP',
+    remedy: 'plainHttp',
+  },
   certificate: {
-    pattern: / (x509|tls): |HTTP response to HTTPS client/,
+    pattern: / (x509|tls): /,
     reason: 'RegistryUnreachable',
     message: 'cannot be pulled, because the node gets no valid TLS connection to its registry',
     remedy: 'certificate',
@@ -66,7 +81,8 @@ export const pullProblems = {
     remedy: 'network',
   },
   missingOrPrivate: {
-    pattern: /does not exist or may require/,
+    // containerd begins with these words even if the registry has asked for a password.
+    pattern: /does not exist or may require(?!.{0,100}no basic auth)/,
     reason: 'ImageNotFound',
     message: 'does not exist, or its registry requires a login',
     remedy: 'image',

@@ -14,6 +14,7 @@ const authConfig = message('AuthConfig', {
   username: field(1, string),
   password: field(2, string),
   serverAddress: field(4, string),
+  identityToken: field(5, string),
 });
 const filesystem = message('FilesystemUsage', {
   fsId: field(2, message('FilesystemIdentifier', { mountpoint: field(1, string) })),

@@ -7,6 +7,7 @@ import { readJsonOrWarn, writeRecordText } from '../host/files/record-file.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { readFileIfExists } from '../host/processes/proc.ts';
 import type { Progress } from '../host/progress.ts';
+import { namesRegistryFolder, registryFolder } from './containerd.ts';
 import { changeDockerLists, checkDockerLists, emptyLists, listsOf, readOtherEntries } from './docker-registry-lists.ts';
 import { type CriFacts, gatherRuntime } from './engine-facts.ts';
 import { protectRegistriesFile, readRegistriesFile } from './registries-file.ts';
@@ -39,7 +40,11 @@ interface Wanted {
   /** The content of files, by path. */
   readonly files: ReadonlyMap<string, string>;
   readonly lists: DockerLists;
+  /** Whether the runtime has not confirmed that it reads the files. */
+  readonly isFolderAssumed?: boolean;
 }
+
+const folderRemedy = `set config_path = "${registryFolder}" in the section "registry" of /etc/containerd/config.toml, and restart it`;
 
 /** Applies the registries file of this host. Returns false if there is and was no such file. */
 export async function applyRegistries(progress: Progress, paths: ClusterPaths, endpoint: string): Promise<boolean> {
@@ -48,8 +53,11 @@ export async function applyRegistries(progress: Progress, paths: ClusterPaths, e
   if (registries === undefined) return await undoRegistries(progress.step.bind(progress), paths, endpoint);
   await progress.step('registries', async () => {
     const before = readRecord(paths);
-    await change(paths, endpoint, before, await plan(endpoint, registries, before));
+    const wanted = await plan(endpoint, registries, before);
+    await change(paths, endpoint, before, wanted);
     writeLogins(paths, kubeletLogins(registries));
+    if (wanted.isFolderAssumed && !namesRegistryFolder(paths))
+      progress.warn(`containerd ignores endpoints and TLS settings until you ${folderRemedy}`);
     return summarize(registries);
   });
   return true;
@@ -116,12 +124,10 @@ async function planForDocker(
 function planForCri({ cri: { name, containerd } }: CriFacts, registries: Registries): Wanted {
   if (containerd === undefined)
     throw new CliError(`Wherry cannot configure the registries of ${name}; use its own files`);
-  const files = containerdFiles(registries, containerd.registryFolders?.[0] ?? '/etc/containerd/certs.d');
+  const files = containerdFiles(registries, containerd.registryFolders?.[0] ?? registryFolder);
   if (files.size > 0 && containerd.registryFolders?.length === 0)
-    throw new CliError(
-      'containerd reads no settings of registries; set config_path = "/etc/containerd/certs.d" in the section "registry" of /etc/containerd/config.toml, and restart it',
-    );
-  return { files, lists: emptyLists };
+    throw new CliError(`containerd reads no settings of registries; ${folderRemedy}`);
+  return { files, lists: emptyLists, isFolderAssumed: files.size > 0 && containerd.registryFolders === undefined };
 }
 
 async function change(paths: ClusterPaths, endpoint: string, before: Applied, wanted: Wanted): Promise<void> {

@@ -1,11 +1,11 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { retry, runProgram } from '@wherry/basics';
 import { usualPluginFolders } from '@wherry/cni';
 import { isInUserNamespace } from '@wherry/host';
 import { protocolAt } from '../host/choose-runtime.ts';
 import { type ClusterPaths, defaultContainerdEndpoint } from '../host/paths.ts';
-import { effectiveCapabilities } from '../host/processes/proc.ts';
+import { effectiveCapabilities, readFileIfExists } from '../host/processes/proc.ts';
 import {
   findRunningProcess,
   readLogTail,
@@ -15,6 +15,7 @@ import {
 } from '../host/processes/processes.ts';
 import { gatherRuntime } from './engine-facts.ts';
 
+export const registryFolder = '/etc/containerd/certs.d';
 const readyTimeoutMs = 60_000;
 const sysResource = 1n << 24n;
 
@@ -62,6 +63,16 @@ export async function stopContainerd(paths: ClusterPaths): Promise<string> {
   return 'stopped';
 }
 
+/**
+ * Reports whether a usual configuration file names the folder of registries. containerd 2 does not report that setting.
+ * A list of folders does not count, because its transfer service takes the list for one path.
+ */
+export function namesRegistryFolder(paths: ClusterPaths, folder = '/etc/containerd'): boolean {
+  const files = [configurationPath(paths), ...globSync(`${folder}/{config,conf.d/*}.toml`)];
+  const setting = new RegExp(`^[^#\\n]*\\bconfig_path *= *["']${registryFolder}/?["']`, 'm');
+  return files.some((file) => setting.test(readFileIfExists(file) ?? ''));
+}
+
 function configurationPath(paths: ClusterPaths): string {
   return join(paths.run, 'containerd.toml');
 }
@@ -75,6 +86,6 @@ restrict_oom_score_adj = ${(effectiveCapabilities() & sysResource) === 0n || isI
 [plugins."io.containerd.grpc.v1.cri".cni]
 bin_dir = ${JSON.stringify(findCniPlugins() ?? usualPluginFolders[0])}
 [plugins."io.containerd.grpc.v1.cri".registry]
-config_path = "/etc/containerd/certs.d"
+config_path = "${registryFolder}"
 `;
 }

@@ -16,7 +16,7 @@ import { decodeRegistries } from '../../runtimes/registries/decode.ts';
 import type { HostMessage } from './host-messages.ts';
 import { type FoundHost, registriesFile } from './host-state.ts';
 import type { HostsFile } from './hosts-file.ts';
-import { changeHost, runOnHost } from './ssh.ts';
+import { changeHost, runOnHost, warningsIn } from './ssh.ts';
 
 export interface SettingChanges {
   /** The arguments of `wherry settings set`. */
@@ -77,8 +77,9 @@ export async function configureHosts(
 
 async function changeSettings(host: FoundHost, { assignments, registries }: SettingChanges): Promise<HostMessage[]> {
   try {
-    if (registries !== undefined) await runOnHost(host, replaceRegistries, { input: registries });
-    return assignments.length === 0 ? [] : await changeHost(host, ['settings', 'set', ...assignments]);
+    const log = registries === undefined ? '' : await runOnHost(host, replaceRegistries, { input: registries });
+    const ofSettings = assignments.length === 0 ? [] : await changeHost(host, ['settings', 'set', ...assignments]);
+    return [...warningsIn(host, log), ...ofSettings];
   } catch (error) {
     throw new CliError(`${(error as Error).message}\nRemove the cause, and run the command with --update-settings`);
   }
@@ -96,6 +97,7 @@ const replaceRegistries = [
   'test -n "$wanted"',
   'put "$wanted"',
   'log=$(wherry registries 2>&1) || { undo; printf "%s\\n" "$log" >&2; exit 1; }',
+  'printf %s "$log"',
 ];
 
 function assignmentsOf(row: SettingRow, wanted: object, present: object): string[] {

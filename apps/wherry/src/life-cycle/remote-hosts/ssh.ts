@@ -89,6 +89,10 @@ export async function changeHost(
   // The input of ssh can be a socket, which cannot be opened as /dev/stdin.
   const command = 'log=$(cat | wherry "$@" 2>&1 > /dev/null) || { printf "%s\\n" "$log" >&2; exit 1; }';
   const log = await runOnHost(target, [command, 'printf %s "$log"'], { args, ...more });
+  return warningsIn(target, log);
+}
+
+export function warningsIn(target: SshTarget, log: string): HostMessage[] {
   return Array.from(printable(log).matchAll(/^ {2}warn (.*)/gm), ([, text = '']) => ({ ssh: target.ssh, text }));
 }
 

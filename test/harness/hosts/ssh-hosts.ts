@@ -140,6 +140,14 @@ export async function changeTarball(tarball: string, files: Readonly<Record<stri
   return `${top}.tar.gz`;
 }
 
+/** Gives a user a home on the host's own disk, because /root belongs to the machine. Returns its path for the tests. */
+export async function createHome(host: Host, user: string): Promise<string> {
+  const home = `/var/lib/${user}`;
+  await host.ok(['install', '--directory', `--owner=${user}`, home]);
+  await host.ok(['sed', '-Ei', `/^${user}:/s,[^:]*(:[^:]*)$,${home}\\1,`, '/etc/passwd']);
+  return host.virtual.pathOf(home);
+}
+
 async function createKey(path: string): Promise<string> {
   await ok('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', path]);
   return readFileSync(`${path}.pub`, 'utf8');

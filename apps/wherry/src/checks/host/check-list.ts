@@ -2,12 +2,14 @@ import { existsSync } from 'node:fs';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import type { Host } from '../../config/host.ts';
 import { asWarning, type Finding } from '../../host/finding.ts';
+import { hostRecordPath } from '../../host/host.ts';
 import type { NodeAddresses } from '../../host/network/node-addresses.ts';
 import type { RuntimeFacts } from '../../runtimes/engine-facts.ts';
 import { withContainerRemedies } from '../container/container-remedies.ts';
 import { gatherHost, type HostQuery } from '../facts/gather-host.ts';
 import { checkNodeLinks } from '../network/check-node-link.ts';
 import { checkDockerForwarding } from '../network/docker-forwarding.ts';
+import { checkOtherKubernetes, findOtherServices } from '../network/other-kubernetes.ts';
 import { checkApiSegment } from './check-api-address.ts';
 import { checkTimeSync } from './check-clock.ts';
 import { checkCniPlugins, findConfiguredPlugins } from './check-cri.ts';
@@ -31,6 +33,8 @@ export async function checkMachine(
   const facts = await gatherHost(query);
   const late = await checkLateLink(query.nodeIp);
   const findings = evaluateHost(facts, query.role).map((one) => (one.check === late?.check ? late : one));
+  // This finding is first, because it explains those about ports.
+  findings.unshift(...checkOtherKubernetes(await findOtherServices(), existsSync(hostRecordPath(query.paths))));
   findings.push(...(await checkSeLinux()));
   findings.push(...(await checkDiskSpeed(facts.disks)));
   findings.push(...(await checkTimeSync()));

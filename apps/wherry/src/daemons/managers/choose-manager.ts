@@ -44,7 +44,7 @@ export function chooseServiceManager(paths: ClusterPaths): DaemonManager {
  * Returns whether systemd can run the daemons of this host. It must have the same namespaces as this process; in a
  * container, systemd can be visible although it runs outside of the container.
  */
-function isSystemdUsable(): boolean {
+export function isSystemdUsable(): boolean {
   if (!existsSync('/run/systemd/system')) return false;
   const isShared = (kind: string) => readlinkSync(`/proc/1/ns/${kind}`) === readlinkSync(`/proc/self/ns/${kind}`);
   // The namespaces are hidden from users without root permissions. They can only list services, not start them.

@@ -47,7 +47,7 @@ export function checkKubeletLink(paths: LinkPaths, isExpected: boolean): Finding
     ...finding,
     ok: false,
     problem: `${kubeletLink} ${state}, so the published manifests of CSI drivers and device plugins do not work on this host`,
-    remedy: `if no other kubelet uses the path, remove or unmount it and run "wherry upgrade"; or replace it with ${kubeletRoot} in the manifests`,
+    remedy: `if no other kubelet uses the path, rename or unmount it and run "wherry upgrade" (a stopped k3s or kubeadm needs it back); or replace it with ${kubeletRoot} in the manifests`,
   };
 }
 

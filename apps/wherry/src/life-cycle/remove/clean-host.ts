@@ -44,14 +44,20 @@ async function deleteAttachments(paths: ClusterPaths): Promise<string[]> {
   return [...warnings];
 }
 
-/** Removes the rules of kube-proxy and of the kubelet. The record of the host may be lost, so all modes and families are tried. */
-export async function removeNetworkRules(): Promise<string | void> {
+/**
+ * Removes the rules of kube-proxy and of the kubelet. The record of the host may be lost, so all modes and families are tried.
+ * @param otherService another Kubernetes that runs on this host. The chains of its kube-proxy have the same names.
+ */
+export async function removeNetworkRules(otherService: string | undefined): Promise<string | void> {
   if (!['iptables-save', 'nft'].some(isOnPath)) return 'neither iptables nor nftables is installed';
-  await runProgram(process.execPath, [programPath('kube-proxy'), '--cleanup'], { timeoutMs: 60_000 });
+  if (otherService === undefined)
+    await runProgram(process.execPath, [programPath('kube-proxy'), '--cleanup'], { timeoutMs: 60_000 });
   for (const family of [4, 6] as const)
     for (const backend of ['nft', 'legacy'] as const) await removeKubeletChains(family, backend);
   const nft = await Nftables.openIfAvailable();
   for (const table of ['ip wherry', 'ip6 wherry', 'inet wherry-nfs'] as const) await nft?.deleteTable(table);
+  if (otherService !== undefined)
+    return `those of kube-proxy stay until a reboot, because the service ${otherService} uses the same chains`;
 }
 
 /** With nftables, the kubelet opens the firewalls of other programs in both backends of iptables. */

@@ -4,6 +4,7 @@ import { flushFolder, shellWord } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { NfsExport } from '@wherry/host/nfs-export';
 import { multiHostConflict } from '../../checks/host-checks.ts';
+import { findOtherServices } from '../../checks/network/other-kubernetes.ts';
 import { daemonNames } from '../../config/extra-args.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import { hasUpServices, upServiceFolder } from '../../daemons/service-files.ts';
@@ -69,7 +70,8 @@ export async function undoHostChanges(step: Step, paths: ClusterPaths, runtimeEn
   }
   await undoRegistries(step, paths, runtimeEndpoint);
   await step('cgroups', () => removePodCgroups(paths));
-  await step('network rules', removeNetworkRules);
+  const otherService = (await findOtherServices()).find(({ isActive }) => isActive)?.name;
+  await step('network rules', () => removeNetworkRules(otherService));
   await step('pod network', removePodNetworkInterfaces);
   await step('mounts', async () => {
     removeKubeletLink(paths);
@@ -78,7 +80,9 @@ export async function undoHostChanges(step: Step, paths: ClusterPaths, runtimeEn
   });
   const nfsExport = new NfsExport(paths.kubeletRoot);
   if (nfsExport.exists) await step('NFS export', () => nfsExport.remove());
-  await step('kernel settings', () => restoreSysctls(paths));
+  await step('kernel settings', async () =>
+    otherService === undefined ? restoreSysctls(paths) : `kept for the service ${otherService}`,
+  );
   return runtime !== undefined;
 }
 

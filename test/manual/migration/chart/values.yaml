@@ -1,0 +1,2 @@
+# Each upgrade changes this value, and with it the Secret and the pod.
+edition: first

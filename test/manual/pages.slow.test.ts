@@ -115,7 +115,7 @@ test('all comments about running blocks are valid', () => {
 
 test('a test runs every page with commands', () => {
   const tests = globSync(
-    'test/{examples,manual/run,manual/gitops,manual/first-week,hosts/named,cluster/tracing,cluster/check-operator,cluster/rehearse}/*.test.ts',
+    'test/{examples,manual/run,manual/gitops,manual/first-week,manual/migration,hosts/named,cluster/tracing,cluster/check-operator,cluster/rehearse}/*.test.ts',
     { cwd: root },
   )
     .map(read)

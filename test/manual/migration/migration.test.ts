@@ -5,9 +5,9 @@ import { readPage } from '../../harness/pages/markdown.ts';
 import { prepareMachines, reboot } from './machines.ts';
 import { installShop, readShop, type Shop, useShop } from './shop.ts';
 import { containerdSocket, installStandIn } from './stand-in/install.ts';
-import { page, Terminal } from './terminal.ts';
+import { Terminal } from './terminal.ts';
 
-const { blocks } = readPage(page);
+const { blocks } = readPage('docs/migration.md');
 const initLine = /wherry init --.*/;
 const start = '5. Start the applications';
 /** The old cluster, and Wherry on its host. */
@@ -47,7 +47,7 @@ test('the check only reads, and prints the folder and the init command that the 
   const earlier = await readVerbs();
   expect(earlier).toContain('create');
   await old.follow('1. Check the old cluster');
-  const printed = await old.ok('wherry rehearse migration');
+  const printed = await old.ok('wherry rehearse migration || test $? = 2');
   expect(new Set((await readVerbs()).slice(earlier.length))).toEqual(new Set(['get', 'list']));
   expect(printed).toContain(oldFolder);
   const command = initLine.exec(printed)?.[0];

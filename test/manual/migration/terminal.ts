@@ -4,7 +4,7 @@ import { runPage } from '../../harness/pages/run-page.ts';
 import { checkoutRoot } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
 
-export const page = 'docs/migration.md';
+const page = 'docs/migration.md';
 const home = '/var/lib/root';
 const timeoutMs = 400_000;
 const kubeconfigs = { k3s: '/etc/rancher/k3s/k3s.yaml', wherry: '/etc/wherry/admin.kubeconfig' };

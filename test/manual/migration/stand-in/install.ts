@@ -49,7 +49,9 @@ export async function installStandIn(terminal: Terminal): Promise<void> {
     '/etc/rancher/k3s/hide-parameters': hideKernelParameters('$1'),
     '/var/lib/kubelet/config.yaml': JSON.stringify(kubeletSettings),
     [`${agent}/etc/cni/net.d/10-flannel.conflist`]: JSON.stringify(podNetwork),
-    [`${agent}/pause.tar`]: writeImageArchive([{ names: [pauseImage], configuration: { Cmd: ['/pause'] }, layers }]),
+    [`${agent}/pause.tar`]: writeImageArchive([
+      { names: [pauseImage], configuration: { Entrypoint: ['/pause'] }, layers },
+    ]),
   };
   for (const [path, content] of Object.entries(files)) {
     await mkdir(dirname(host.virtual.pathOf(path)), { recursive: true });

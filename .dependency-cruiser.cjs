@@ -24,6 +24,7 @@ const ladder = {
   store: ['raft', 'host'],
   pki: [],
   daemon: ['tracing', 'host'],
+  'folder-copy': ['daemon', 'host'],
   tracing: ['grpc'],
   'node-iptables': ['host'],
   nftables: ['host'],

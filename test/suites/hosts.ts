@@ -182,7 +182,7 @@ const stories: readonly Suite[] = [
     name: 'volume-imports',
     level: 'all',
     minutes: 3,
-    files: 'test/hosts/imports/*.test.ts',
+    files: 'test/hosts/moves/imports.test.ts',
     covers: ['apps/wherry/src/{life-cycle/volume-imports,commands/volume}', 'packages/folder-copy'],
     programs: ['mkfs.ext4:e2fsprogs', 'python3'],
   },

@@ -27,7 +27,7 @@ const replacements: Readonly<Record<string, Replacement>> = {
     './fs.ts':
       'constants existsSync globSync lstatSync mkdirSync readdirSync readFileSync renameSync rmSync statSync writeFileSync',
     absent:
-      'accessSync closeSync createReadStream fchmodSync fchownSync fstatSync fsyncSync openSync statfsSync writeSync',
+      'accessSync closeSync createReadStream fchmodSync fchownSync fstatSync fsyncSync openSync readlinkSync statfsSync writeSync',
   },
   'node:fs/promises': {
     './fs.ts': 'constants lstat mkdir mkdtemp open readdir readFile realpath rename rm stat writeFile',

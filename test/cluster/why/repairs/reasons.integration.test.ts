@@ -23,7 +23,7 @@ const repairTests: Record<Reason, string> = {
   VolumeOverRequest: '../real/volume-usage.test.ts',
   VolumeAlmostFull: '../real/volume-usage.test.ts',
   VolumeOnLostNode: '../../../hosts/moves/03-moves.test.ts',
-  VolumeImportUnfinished: '../../../hosts/imports/imports.test.ts',
+  VolumeImportUnfinished: '../../../hosts/moves/imports.test.ts',
   VolumeMoveUnfinished: '../../../hosts/moves/03-moves.test.ts',
   VolumeDataElsewhere: '../../../hosts/moves/pairs.test.ts',
   VolumeDataDiverged: '../../../hosts/moves/pairs.test.ts',

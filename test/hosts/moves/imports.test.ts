@@ -11,7 +11,7 @@ import { cutPower, removeHosts, startHostsOnLoopDisks } from '../../harness/host
 import { kubectl } from '../../harness/programs.ts';
 import { start } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
-import { printed } from '../moves/printed.ts';
+import { printed } from './printed.ts';
 import { claimSpec, reader, volumeOfK3s } from './readers.ts';
 
 let hosts: Hosts;

@@ -13,7 +13,7 @@ import {
   type PersistentVolumeClaimStatus,
   type StorageClass,
 } from '@wherry/api';
-import { requestedStorageOf } from '@wherry/api/pod-logic';
+import { isClaimFullyBound, requestedStorageOf } from '@wherry/api/pod-logic';
 import type { Plan, PlannedEvent, UpdateStep } from '../runner/plan.ts';
 
 export interface ClaimView {
@@ -35,9 +35,10 @@ export interface ClaimView {
  */
 export function reconcileClaim(view: ClaimView): Plan {
   const { claim, volumes } = view;
-  if (claim.metadata.annotations?.[volumeAnnotations.bindCompleted] !== undefined) return keepBound(claim, volumes[0]);
-  const imported = findAwaitedImport(claim, volumes);
+  // A claim that was exported from another cluster may still have the annotation of its binding there.
+  const imported = isClaimFullyBound(claim) ? undefined : findAwaitedImport(claim, volumes);
   if (imported !== undefined) return bindImported(claim, imported);
+  if (claim.metadata.annotations?.[volumeAnnotations.bindCompleted] !== undefined) return keepBound(claim, volumes[0]);
   if (claim.spec.volumeName) return bindRequested(claim, volumes[0]);
   const delayed = view.storageClass?.volumeBindingMode === 'WaitForFirstConsumer';
   // With WaitForFirstConsumer, the scheduler selects and reserves the volume, because it must be reachable from the

@@ -149,14 +149,19 @@ test('a claim that requests more than its capacity is told who expands it', () =
 });
 
 describe('a claim with an imported volume', () => {
-  function run(step: 'copying' | 'reserved', spec: Partial<PersistentVolumeClaim['spec']>): Plan {
+  function run(step: 'copying' | 'reserved', spec: Partial<PersistentVolumeClaim['spec']>, ...marks: string[]): Plan {
     const record = { version: 1, step, source: '/old', node: 'a', fingerprint: '1', reclaimPolicy: 'Delete' } as const;
     const imported = {
       ...volume('', { claimRef: { namespace: 'ns', name: 'data' } }),
       metadata: { name: 'imported', annotations: importAnnotations(record) },
     };
     const storageClass = { metadata: { name: 'c' }, provisioner: 'x' };
-    return reconcileClaim({ claim: claim(spec), volumes: [imported, volume('free')], storageClass, waitingPods: [] });
+    return reconcileClaim({
+      claim: claim(spec, ...marks),
+      volumes: [imported, volume('free')],
+      storageClass,
+      waitingPods: [],
+    });
   }
 
   test.for([{}, { storageClassName: 'c' }, { volumeName: 'imported' }])(
@@ -180,6 +185,10 @@ describe('a claim with an imported volume', () => {
       persistentVolumeReclaimPolicy: 'Delete',
     });
     expect(volumeImportOf(bound)?.step).toBe('done');
+  });
+
+  test('is bound although it has the annotations of its old cluster', () => {
+    expect(run('reserved', {}, bindCompleted).update?.[1]?.object).toMatchObject({ spec: { volumeName: 'imported' } });
   });
 
   test('gets no empty volume if it asks for a block device', () => {

@@ -55,5 +55,6 @@ export function* checkExternalName(view: ClusterView, service: Service): Iterabl
     metadata.name === name && metadata.namespace === namespace && metadata.uid !== service.metadata.uid;
   if (name === undefined || !(view.snapshot.allServices ?? view.list('Service')).some(isMeant)) return;
   const text = `has the externalName ${externalName}, which does not resolve without the domain of the cluster`;
-  yield noteOn(service, 'ExternalName', text, setName(`${name}.${namespace}.svc.cluster.local`));
+  const advice = note('If the cluster has another DNS domain than cluster.local, use that one.');
+  yield noteOn(service, 'ExternalName', text, `${advice}\n${setName(`${name}.${namespace}.svc.cluster.local`)}`);
 }

@@ -17,8 +17,8 @@ test('only installed services are listed', () => {
 test.each(['isActive', 'isEnabled'])('a service with %s stops a new cluster, and is a warning later', (field) => {
   const services = [{ ...disabled, [field]: true }];
   const remedy = expect.stringContaining('"systemctl disable k3s" and reboot');
-  expect(checkOtherKubernetes(services, false, noRemains)).toMatchObject([{ ok: false, fatal: true, remedy }]);
-  expect(checkOtherKubernetes(services, true, noRemains)).toMatchObject([{ ok: false, fatal: false, remedy }]);
+  expect(checkOtherKubernetes(services, false, bridge)).toMatchObject([{ ok: false, fatal: true, remedy }]);
+  expect(checkOtherKubernetes(services, true, bridge)).toMatchObject([{ ok: false, fatal: false, remedy }]);
 });
 
 test('a disabled service is accepted once its network is gone', () => {
@@ -30,4 +30,9 @@ test('a disabled service is accepted once its network is gone', () => {
 test('the bridge of a network add-on or of a runtime is not reported', () => {
   expect(checkOtherKubernetes([disabled], true, bridge)).toEqual([]);
   expect(checkOtherKubernetes([], false, bridge)).toEqual([]);
+});
+
+test('a service that is only enabled gives a warning, because init has always worked beside it', () => {
+  const findings = checkOtherKubernetes([{ ...disabled, isEnabled: true }], false, noRemains);
+  expect(findings).toMatchObject([{ ok: false, fatal: false }]);
 });

@@ -65,6 +65,8 @@ export function checkOtherKubernetes(
   if (competing.length > 0)
     return competing.map(({ name, isActive }) => ({
       ...failure,
+      // Wherry works beside a service that is only enabled. The package of a kubelet enables it even without a cluster.
+      fatal: !hasCluster && (isActive || findRemains().length > 0),
       problem: `another Kubernetes, the service ${name}, ${isActive ? 'runs on this host' : 'starts at the next boot'}`,
       remedy: `run "systemctl disable ${name}" and reboot. ${caution}`,
     }));

@@ -1,14 +1,11 @@
 import type { PersistentVolumeClaim } from '@wherry/api';
-import { findAwaitedImport, volumeAnnotations, volumeImportOf } from '@wherry/api/pod-logic';
+import { findAwaitedImport, volumeImportOf } from '@wherry/api/pod-logic';
 import { shellWord } from '@wherry/basics/shell-word';
 import type { ClusterView } from '../../cluster-view.ts';
 import type { Explanation } from '../../finding.ts';
 import { note } from '../../repairs/commands.ts';
 import { mergeArguments, recreateCommands } from '../../repairs/recreate.ts';
 import { titleOf } from '../../wording.ts';
-
-/** A claim that was exported from another cluster has this annotation, with which it would never be bound. */
-const annotations = { [volumeAnnotations.bindCompleted]: null };
 
 /** Explains why a claim does not get the data that `wherry volume import` has reserved for it. */
 export function explainImport(view: ClusterView, claim: PersistentVolumeClaim): Explanation | undefined {
@@ -22,7 +19,7 @@ export function explainImport(view: ClusterView, claim: PersistentVolumeClaim): 
   if (volumeName && volumeName !== volume.metadata.name) {
     if (claim.status?.phase === 'Bound') return undefined;
     const cause = `${titleOf(claim)} does not get its imported data, because it names the volume ${volumeName}.`;
-    const repair = recreateCommands(claim, [mergeArguments({ metadata: { annotations }, spec: { volumeName: null } })]);
+    const repair = recreateCommands(claim, [mergeArguments({ spec: { volumeName: null } })]);
     return { reason: 'NoVolume', cause, evidence, repair };
   }
   if (record.step !== 'copying') return undefined;

@@ -114,6 +114,17 @@ describe('the distribution', () => {
     expect(replaced.map(({ by }) => by).join()).toMatch(/daemons.*dns.*load-balancer.*ingress/);
   });
 
+  test('can be Wherry, whose add-ons are listed once', () => {
+    const objects = [
+      service('default/kubernetes', ['10.96.0.1']),
+      object('ConfigMap', 'kube-system/wherry-addons', { data: { 'dns.applied': '10.96.0.10' } }),
+      deployment({}, 'kube-system/metrics-server', { labels: { 'wherry.io/add-on': 'metrics' } }),
+    ];
+    const { findings, replaced } = compare(objects);
+    expect(findings).toEqual([]);
+    expect(replaced.map(({ name }) => name)).toEqual(['the add-on metrics']);
+  });
+
   test('is told apart from the additions of its user', () => {
     const objects = [
       object('ConfigMap', 'kube-system/coredns', { data: { Corefile: '.:53 {\n  forward . 192.0.2.1\n}' } }),

@@ -9,6 +9,7 @@ interface Component extends ReplacedComponent {
   readonly has: (object: KubeObject) => boolean;
 }
 
+const addOnLabel = 'wherry.io/add-on';
 const systemNamespaces = new Set(['kube-system', 'kube-flannel', 'local-path-storage']);
 
 const components: readonly Component[] = [
@@ -44,13 +45,19 @@ const generatedMarks = [
   'kubernetes.io/bootstrapping',
   'kube-aggregator.kubernetes.io/automanaged',
   'apf.kubernetes.io/autoupdate-spec',
-  'wherry.io/add-on',
+  addOnLabel,
 ];
-const isClusterSetting = named(/^(kube-dns|cluster-dns|kubeadm-config|kubelet-config(-[\d.]+)?|wherry-config)$/);
+const isClusterSetting = named(
+  /^(kube-dns|cluster-dns|kubeadm-config|kubelet-config(-[\d.]+)?|wherry-(config|addons))$/,
+);
 
 export function replacedComponents(all: readonly KubeObject[]): ReplacedComponent[] {
-  const found = components.filter(({ has }) => all.some(has)).map(({ name, by, command }) => ({ name, by, command }));
-  const addOns = new Set(all.flatMap(({ metadata }) => metadata.labels?.['wherry.io/add-on'] ?? []));
+  // Some of Wherry's add-ons use the names of the programs that they replace.
+  const foreign = all.filter(({ metadata }) => metadata.labels?.[addOnLabel] === undefined);
+  const found = components
+    .filter(({ has }) => foreign.some(has))
+    .map(({ name, by, command }) => ({ name, by, command }));
+  const addOns = new Set(all.flatMap(({ metadata }) => metadata.labels?.[addOnLabel] ?? []));
   return [...found, ...[...addOns].map((name) => ({ name: `the add-on ${name}`, by: 'the same add-on' }))];
 }
 

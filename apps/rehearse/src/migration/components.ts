@@ -1,4 +1,5 @@
 // Recognizes the objects of the old distribution itself. They stay behind, so they get no findings.
+import { addOnNames } from '@wherry/api';
 import { podSpecOf } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import { controllerOf } from '@wherry/apimachinery/metadata-fields';
@@ -9,7 +10,6 @@ interface Component extends ReplacedComponent {
   readonly has: (object: KubeObject) => boolean;
 }
 
-const addOnLabel = 'wherry.io/add-on';
 const systemNamespaces = new Set(['kube-system', 'kube-flannel', 'local-path-storage']);
 
 const components: readonly Component[] = [
@@ -45,7 +45,7 @@ const generatedMarks = [
   'kubernetes.io/bootstrapping',
   'kube-aggregator.kubernetes.io/automanaged',
   'apf.kubernetes.io/autoupdate-spec',
-  addOnLabel,
+  addOnNames.label,
 ];
 const isClusterSetting = named(
   /^(kube-dns|cluster-dns|kubeadm-config|kubelet-config(-[\d.]+)?|wherry-(config|addons))$/,
@@ -53,11 +53,11 @@ const isClusterSetting = named(
 
 export function replacedComponents(all: readonly KubeObject[]): ReplacedComponent[] {
   // Some of Wherry's add-ons use the names of the programs that they replace.
-  const foreign = all.filter(({ metadata }) => metadata.labels?.[addOnLabel] === undefined);
+  const foreign = all.filter(({ metadata }) => metadata.labels?.[addOnNames.label] === undefined);
   const found = components
     .filter(({ has }) => foreign.some(has))
     .map(({ name, by, command }) => ({ name, by, command }));
-  const addOns = new Set(all.flatMap(({ metadata }) => metadata.labels?.[addOnLabel] ?? []));
+  const addOns = new Set(all.flatMap(({ metadata }) => metadata.labels?.[addOnNames.label] ?? []));
   return [...found, ...[...addOns].map((name) => ({ name: `the add-on ${name}`, by: 'the same add-on' }))];
 }
 

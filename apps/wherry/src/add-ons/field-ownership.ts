@@ -1,4 +1,4 @@
-import type { Resource } from '@wherry/api';
+import { addOnNames, type Resource } from '@wherry/api';
 import type { KubeObject, ManagedFieldsEntry } from '@wherry/apimachinery';
 import {
   decodeStoredManagers,
@@ -12,7 +12,6 @@ import {
 import { statusOf } from '@wherry/command-line';
 import type { AddOn } from './add-on-list.ts';
 import { type AddOnRecord, addOnFieldManager } from './add-on-record.ts';
-import { addOnLabel } from './manifest.ts';
 
 /** Field manager of `wherry apply` and `kubectl apply`, with which earlier versions created add-ons. */
 const clientSideManager = 'kubectl-client-side-apply';
@@ -34,7 +33,7 @@ export type ObjectCreator = 'add-on' | 'released' | 'other';
 export function objectCreatorOf(live: KubeObject, addOn: AddOn, record: AddOnRecord): ObjectCreator {
   const managers = managersOf(live);
   // The label is missing if an update failed after it had taken over the fields, or if a user removed it.
-  const isOwn = live.metadata.labels?.[addOnLabel] === addOn.name || managers.some(isAddOnManager);
+  const isOwn = live.metadata.labels?.[addOnNames.label] === addOn.name || managers.some(isAddOnManager);
   if (isOwn) return 'add-on';
   const isReleased = addOn.isReleased === true && record.applied === undefined;
   return isReleased && managers.some(isClientSide) ? 'released' : 'other';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { findResourceByKind, splitApiVersion, type Resource } from '@wherry/api';
+import { addOnNames, findResourceByKind, splitApiVersion, type Resource } from '@wherry/api';
 import { exportAnnotations, type SharedExport } from '@wherry/api/shared-export';
 import { clone, isMap, type JsonMap, type KubeObject } from '@wherry/apimachinery';
 import { creationRank } from '@wherry/client/manifests';
@@ -8,9 +8,6 @@ import { type AddOn, addOnManifestPath } from './add-on-list.ts';
 import { gatewayClasses, gatewayGroup, gateways } from './gateway/resources.ts';
 import type { HttpsValues } from './https/https-flags.ts';
 import { addHttps } from './https/https-manifest.ts';
-
-/** Label on all objects of an add-on. Its value is the name of the add-on. */
-export const addOnLabel = 'wherry.io/add-on';
 
 /** Values that differ between clusters. They replace the values in the manifests of the add-ons. */
 export interface ManifestValues extends HttpsValues {
@@ -65,7 +62,7 @@ export function wherryAppsOf(objects: readonly KubeObject[]): string[] {
 export function renderManifest(addOn: AddOn, manifest: readonly KubeObject[], values: ManifestValues): KubeObject[] {
   return sortForCreation(manifest).map((original) => {
     const object = clone(original) as KubeObject & { spec?: JsonMap; parameters?: JsonMap };
-    object.metadata.labels = { ...object.metadata.labels, [addOnLabel]: addOn.name };
+    object.metadata.labels = { ...object.metadata.labels, [addOnNames.label]: addOn.name };
     for (const container of containersOf(object)) {
       const app = appImage.exec(String(container['image']))?.[1];
       const image = app === undefined ? undefined : values.images?.[app];

@@ -1,7 +1,6 @@
-import { configMaps, deployments, secrets } from '@wherry/api';
+import { addOnNames, configMaps, deployments, secrets } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { deploymentRolloutStatus } from '@wherry/kubectl/rollout-status';
-import { addOnLabel } from '../../add-ons/manifest.ts';
 import { ensureBootstrapObjects } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { certificatesSecretName } from '../../certs/bootstrap/certificates-secret.ts';
 import { clusterInfoName, clusterInfoNamespace, parseClusterInfo } from '../../certs/bootstrap/cluster-info.ts';
@@ -26,7 +25,7 @@ export async function updateJoinObjects(client: RestClient, caPem: string): Prom
 export async function restartAddOns(client: RestClient, plan: Plan): Promise<void> {
   const resource = client.resource(deployments);
   const patch = { spec: { template: { metadata: { annotations: { [authorityAnnotation]: idOf(plan) } } } } };
-  for (const { metadata } of (await resource.list({ labelSelector: addOnLabel })).items)
+  for (const { metadata } of (await resource.list({ labelSelector: addOnNames.label })).items)
     await resource.patch(metadata.name, patch, {
       type: 'merge',
       namespace: metadata.namespace,
@@ -35,7 +34,7 @@ export async function restartAddOns(client: RestClient, plan: Plan): Promise<voi
 }
 
 export async function areAddOnsRestarted(client: RestClient): Promise<boolean> {
-  const { items } = await client.resource(deployments).list({ labelSelector: addOnLabel });
+  const { items } = await client.resource(deployments).list({ labelSelector: addOnNames.label });
   return items.every((deployment) => deploymentRolloutStatus(deployment).done);
 }
 

@@ -218,6 +218,16 @@ const stories: readonly Suite[] = [
     covers: [...overSsh, 'apps/wherry/src/life-cycle/upgrade'],
     programs: [...ssh, `released-${lastRelease}`],
   },
+  ...Object.entries({ faults: 10, 'bad-days': 10, 'planned-work': 10 }).map(
+    ([name, minutes]): Suite => ({
+      name: `notifications-${name}`,
+      level: 'all',
+      minutes,
+      files: `test/hosts/notifications/${name}.test.ts`,
+      covers: ['apps/wherry/src/life-cycle/notifications', '{apps,deploy}/**/*notification*'],
+      programs: [...ssh, 'ntfy', 'mkfs.ext4:e2fsprogs'],
+    }),
+  ),
   {
     name: 'https',
     level: 'all',

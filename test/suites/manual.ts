@@ -49,6 +49,7 @@ export const manualSuites: readonly Suite[] = [
       'restic',
       'postgres',
       'miniflux',
+      'ntfy',
       'prometheus',
       'traefik',
       'pebble',

@@ -82,6 +82,11 @@ const administrationCommands: readonly UngroupedEntry[] = [
     load: async () => (await import('./commands/operate/settings-command.ts')).settingsCommand,
   },
   {
+    name: 'notifications',
+    summary: 'Send the problems of the cluster to ntfy, Slack or Discord',
+    load: async () => (await import('./commands/operate/notifications-command.ts')).notificationsCommand,
+  },
+  {
     name: 'addon',
     summary: 'List, enable and disable the add-ons of the cluster',
     load: async () => (await import('./commands/operate/addon-command.ts')).addonCommand,

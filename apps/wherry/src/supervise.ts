@@ -9,6 +9,7 @@ import { Supervisor } from './daemons/supervisor/supervisor.ts';
 import { unlessFailing } from './host/expected-errors.ts';
 import { type ClusterPaths, clusterPaths } from './host/paths.ts';
 import { keepHostMaintained } from './life-cycle/maintenance/maintenance-loop.ts';
+import { keepNotifying } from './life-cycle/notifications/check-loop.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -43,7 +44,11 @@ async function supervise(paths: ClusterPaths): Promise<void> {
   });
   process.on('SIGHUP', () => supervisor.wake());
   const running = supervisor.run().finally(() => stop.abort());
-  await Promise.all([running, keepHostMaintained(paths, writeLogLine, stop.signal)]);
+  await Promise.all([
+    running,
+    keepHostMaintained(paths, writeLogLine, stop.signal),
+    keepNotifying(paths, writeLogLine, stop.signal),
+  ]);
 }
 
 /** Writes a line to the supervisor's log. A full disk must not end the supervisor. */

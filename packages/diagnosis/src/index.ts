@@ -28,6 +28,7 @@ export { explainConnection, parseServiceAddress, type ConnectionQuestion } from 
 export { readSnapshot, type ReadOptions } from './read-snapshot.ts';
 export type { Get } from './reading/lister.ts';
 export type { Reason } from './reasons.ts';
+export { summarizeCluster, type Summary } from './summaries.ts';
 export { listKey, type CertificateFacts, type Kind, type Snapshot } from './snapshot.ts';
 export { apiGroupOf, isCustom, withUniqueKind } from './kinds.ts';
 export { countOf, listNames, suggestion, titleOf } from './wording.ts';

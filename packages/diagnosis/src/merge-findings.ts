@@ -9,7 +9,7 @@ const maxRepairs = 20;
  * wrong image. The result is for people to read. Programs get one finding for each workload.
  */
 export function mergeFindings(findings: readonly Finding[]): Finding[] {
-  return [...Map.groupBy(findings, causeKey).values()].map((group) => {
+  return groupByCause(findings).map((group) => {
     const [first, ...others] = group as [Finding, ...Finding[]];
     const subjects = [...new Set(group.map(subjectOf))].slice(1);
     if (others.length === 0) return first;
@@ -24,6 +24,10 @@ export function mergeFindings(findings: readonly Finding[]): Finding[] {
       repair: repairs.join('\n'),
     };
   });
+}
+
+export function groupByCause(findings: readonly Finding[]): Finding[][] {
+  return [...Map.groupBy(findings, causeKey).values()];
 }
 
 /** Returns the title of the first affected object that the cause names. */

@@ -13,7 +13,7 @@ import {
   readVolumeUsage,
   readVolumes,
 } from './reading/details.ts';
-import { readLogs, readSettings } from './reading/logs.ts';
+import { readLogs, readSettings, removeOutput } from './reading/logs.ts';
 import { readRoutes } from './reading/routes.ts';
 import type { Snapshot } from './snapshot.ts';
 
@@ -30,6 +30,8 @@ export interface ReadOptions extends IngressProbes {
   readonly objects?: readonly KubeObject[] | undefined;
   /** Whether to read also logs of ready containers, all names of configuration, and the usage of volumes. */
   readonly isThorough?: boolean | undefined;
+  /** Whether to read no logs, and to drop the other output of programs. The usage of volumes is read. */
+  readonly withoutOutput?: boolean | undefined;
 }
 
 /**
@@ -37,7 +39,7 @@ export interface ReadOptions extends IngressProbes {
  * a Secret only for a pod that fails or to check a certificate, and does not keep them.
  */
 export async function readSnapshot(get: Get, options: ReadOptions): Promise<Snapshot> {
-  const { namespace, otherNamespaces = [], withRoles = false, isThorough = false } = options;
+  const { namespace, otherNamespaces = [], withRoles = false, isThorough = false, withoutOutput = false } = options;
   const lister = new Lister(get, options);
   const namespaces = namespace === undefined ? [undefined] : [namespace, ...otherNamespaces];
   await Promise.all([
@@ -49,11 +51,12 @@ export async function readSnapshot(get: Get, options: ReadOptions): Promise<Snap
     withRoles && lister.list(['ClusterRole', 'ClusterRoleBinding'], undefined),
   ]);
   if (!withRoles) await readDependencies(lister);
+  if (withoutOutput) removeOutput(lister.snapshot.objects);
   const view = new ClusterView(lister.snapshot);
   await Promise.all([
-    readLogs(lister, view, options).then(() => readSettings(lister, view)),
+    withoutOutput || readLogs(lister, view, options).then(() => readSettings(lister, view)),
     readStarts(lister, view),
-    readVolumes(lister, view).then(() => (isThorough ? readVolumeUsage(lister, view) : undefined)),
+    readVolumes(lister, view).then(() => (isThorough || withoutOutput ? readVolumeUsage(lister, view) : undefined)),
     readConfiguration(lister, view),
     readIngresses(lister, view, options),
     readAllPods(lister, view),

@@ -12,7 +12,9 @@ const settleMs = 60_000;
 const shapes: Readonly<Record<string, Shape>> = {
   '`wherry up`': { controlPlanes: 1, hasSystemd: false },
   'One control plane with systemd': { controlPlanes: 1, hasSystemd: true },
+  'One control plane with notifications': { controlPlanes: 1, hasSystemd: true, hasNotifications: true },
   'Three control planes together': { controlPlanes: 3, hasSystemd: true },
+  'Three control planes with notifications': { controlPlanes: 3, hasSystemd: true, hasNotifications: true },
 };
 
 /** Measures idle clusters, all at the same time. WHERRY_RELEASED adds the same clusters of a released version. */
@@ -23,7 +25,7 @@ export async function atRest(): Promise<Table> {
   if (released !== undefined) versions.push({ suffix: ` (${released})`, checkout: releasedVersion().root });
   const clusters = new Map<string, RestingCluster>();
   for (const [name, shape] of Object.entries(shapes)) {
-    for (const { suffix, checkout } of versions)
+    for (const { suffix, checkout } of shape.hasNotifications ? versions.slice(0, 1) : versions)
       clusters.set(name + suffix, parts.use(await RestingCluster.start(clusters.size + 1, checkout, shape)));
   }
   const measure = async (): Promise<Usage[]> => {

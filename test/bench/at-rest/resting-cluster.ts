@@ -20,6 +20,7 @@ export interface Shape {
   readonly controlPlanes: number;
   /** With systemd, `init` and `join` make the cluster. Otherwise `up` does. */
   readonly hasSystemd: boolean;
+  readonly hasNotifications?: true;
 }
 
 export interface Usage extends Memory {
@@ -45,7 +46,8 @@ export class RestingCluster {
    * @param number a number from 1 on that no other cluster has
    * @param checkout the sources of the version to install
    */
-  static async start(number: number, checkout: string, { controlPlanes, hasSystemd }: Shape): Promise<RestingCluster> {
+  static async start(number: number, checkout: string, shape: Shape): Promise<RestingCluster> {
+    const { controlPlanes, hasSystemd, hasNotifications } = shape;
     const hosts = new Hosts(number, controlPlanes, { hasSystemd });
     const disks = await Promise.all(hosts.all.map(({ folder }) => mountCountingDisk(folder)));
     const bundle = join(hosts.folder, 'bundle');
@@ -60,6 +62,9 @@ export class RestingCluster {
       await first.wherryOk(['up', '--no-demo', `--container-runtime-endpoint=${first.runtimeEndpoint}`]);
     }
     await first.wherryOk(['wait', 'deployments', '--all', '-A', '--for=condition=Available', '--timeout=240s']);
+    // A healthy cluster sends nothing, so no receiver runs.
+    for (const host of hasNotifications ? hosts.all : [])
+      await host.wherryOk(['notifications', 'enable'], { input: 'http://127.0.0.1:9/topic' });
     return new RestingCluster(hosts.all, disks);
   }
 

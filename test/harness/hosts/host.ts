@@ -36,6 +36,7 @@ const onAHost = [
   'recover',
   'move',
   'maintain',
+  'notifications',
 ];
 
 /** An installed version of Wherry. */

@@ -19,6 +19,8 @@ export const sudoPassword = `it's a "$ecret" \\ für sudo`;
 interface Description {
   hosts?: readonly Host[];
   cluster?: object;
+  /** Further fields of the HostList. */
+  list?: object;
   /** Further fields of hosts, by their names. */
   fields?: Readonly<Record<string, object>>;
 }
@@ -76,7 +78,7 @@ export class Owner {
   /** Writes hosts.yaml. By default it lists all hosts, of which the first three are control planes. */
   describe(
     tarballs: string | string[],
-    { hosts = this.#hosts.all, cluster = {}, fields = {} }: Description = {},
+    { hosts = this.#hosts.all, cluster = {}, list = {}, fields = {} }: Description = {},
   ): void {
     const entries = hosts.map(({ name }, index) => ({
       ssh: name,
@@ -84,7 +86,7 @@ export class Owner {
       ...fields[name],
     }));
     const documents = [
-      { kind: 'HostList', tarballs: [tarballs].flat(), hosts: entries },
+      { kind: 'HostList', tarballs: [tarballs].flat(), hosts: entries, ...list },
       { kind: 'ClusterConfiguration', ...cluster },
     ].map((fields) => JSON.stringify({ apiVersion: 'wherry.io/v1', ...fields }));
     writeFileSync(this.file('hosts.yaml'), documents.join('\n---\n'));

@@ -8,6 +8,7 @@ import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { evaluatedRules, query } from '../../harness/hosts/prometheus.ts';
 import { changeTarball } from '../../harness/hosts/ssh-hosts.ts';
 import { type Authority, DnsServer, startAuthority } from '../../harness/network/acme.ts';
+import { Ntfy } from '../../harness/network/ntfy.ts';
 import { parsePage } from '../../harness/pages/markdown.ts';
 import { readerHere } from '../../harness/pages/readers.ts';
 import { runPage } from '../../harness/pages/run-page.ts';
@@ -23,6 +24,7 @@ const followed = new Set<string>();
 let hosts: Hosts;
 let dns: DnsServer;
 let authority: Authority;
+let ntfy: Ntfy;
 let reader: Reader;
 /** The reader's ~/cluster. */
 let folder: string;
@@ -39,6 +41,7 @@ beforeAll(async () => {
   for (const host of [...hosts.all, hosts.outside])
     await host.ok(['sh', '-c', `echo nameserver ${dns.address} > /etc/resolv.conf`]);
   authority = await startAuthority(hosts.folder, dns);
+  ntfy = await Ntfy.start(dns.address);
   folder = join(hosts.folder, 'cluster');
   const KUBECONFIG = join(folder, 'admin.kubeconfig');
   vi.stubEnv('KUBECONFIG', KUBECONFIG);
@@ -48,7 +51,7 @@ beforeAll(async () => {
     cwd: folder,
     enter: hosts.outside.enter,
     environment: { ...environment, KUBECONFIG, HOME: hosts.folder, CURL_CA_BUNDLE: authority.rootFile },
-    type: (text) => withTestAddresses(text).replace('--acme-email', `${authority.flags.join(' ')} --acme-email`),
+    type: (text) => withTestAddresses(text).replace('https://ntfy.sh/', ntfy.urlOf('')).replace('--acme-email', `${authority.flags.join(' ')} --acme-email`),
   };
 });
 beforeEach(({ skip, onTestFailed }) => {
@@ -59,6 +62,7 @@ beforeEach(({ skip, onTestFailed }) => {
 });
 afterAll(async () => {
   await authority?.[Symbol.asyncDispose]();
+  await ntfy?.[Symbol.asyncDispose]();
   await dns?.[Symbol.asyncDispose]();
   await hosts?.[Symbol.asyncDispose]();
 });
@@ -90,8 +94,9 @@ test('the second user works only in one namespace', async () => {
 
 test('the NAS has a dump of the database', () => follow('Day 5: a backup off the hosts'));
 
-test('Prometheus watches all hosts', async () => {
-  await follow('Day 6: monitoring');
+test('ntfy gets a message, and Prometheus watches all hosts', async () => {
+  await follow('Day 6: notifications and monitoring');
+  expect(await readMessages()).toEqual(['Wherry on host1: test']);
   await expectMonitored(hosts.all.slice(0, 3));
 });
 
@@ -104,6 +109,8 @@ test('the upgrade keeps the containers of the application', async () => {
   await follow('Upgrade');
   expect(await readContainers()).toBe(before);
 });
+
+test('no host reboots while none asks for it', () => follow('Reboot'));
 
 test('the host of the database is replaced', async () => {
   const name = await inFeeds('get', 'pod/db-0', '--output=jsonpath={.spec.nodeName}');
@@ -125,6 +132,7 @@ test('the cluster is healthy and monitored at the end', async () => {
   await expectMonitored(remaining);
   for (const { name } of remaining) await hosts.outside.ok(['ssh', name, 'sudo wherry status']);
   await expectQuietJournals(remaining);
+  expect(await readMessages()).toHaveLength(1);
 });
 
 test('no section with commands was left out', () => {
@@ -141,6 +149,11 @@ function follow(title: string, cwd = folder): Promise<void> {
 /** The reverse of the replacement in recorded output (ordinary-host.ts). */
 function withTestAddresses(text: string): string {
   return text.replaceAll(/192\.0\.2\.1(\d)/g, (_, digit: string) => hosts.fabric.address(Number(digit)));
+}
+
+async function readMessages(): Promise<unknown[]> {
+  const messages = await ntfy.read(readFileSync(join(folder, 'topic'), 'utf8').trim());
+  return messages.map(({ title }) => title);
 }
 
 function inFeeds(...args: string[]): Promise<string> {

@@ -64,3 +64,16 @@ export async function confirm(io: Io, command: string, question: string, remedy:
     lines.close();
   }
 }
+
+/** Reads a line from the terminal without showing it. The result is empty after Ctrl+C and Ctrl+D. */
+export async function askForSecret({ stdin, stderr, signal }: Io, prompt: string): Promise<string> {
+  // Without an output, readline edits the line and shows nothing.
+  const lines = createInterface({ input: stdin, terminal: true, historySize: 0, signal });
+  stderr.write(prompt);
+  const answer = await new Promise<string>((resolve) => {
+    lines.once('line', resolve).once('close', () => resolve(''));
+  });
+  lines.close();
+  stderr.write('\n');
+  return answer;
+}

@@ -89,6 +89,8 @@ export const hostList = object('HostList', {
   tarballs: optional(list(string)),
   kubeconfig: text,
   registries,
+  /** The input of `wherry notifications enable`, which has its own parser. */
+  notifications: optional(any),
   hosts: optional(list(listedHost)),
 });
 

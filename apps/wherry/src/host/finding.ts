@@ -10,6 +10,8 @@ export interface Finding {
   remedy?: string | undefined;
   /** Whether a cluster cannot work on this host until the problem is fixed. */
   fatal: boolean;
+  /** Set if the other hosts would find the same, so that only one of them sends a notification. */
+  isAboutCluster?: true;
 }
 
 export const onlyRootMessage = 'not checked: only root can see this';
@@ -25,6 +27,10 @@ interface FindingDetails {
 export function finding(check: string, ok: boolean, details: FindingDetails): Finding {
   const { found, fatal = false, problem, remedy } = details;
   return ok ? { check, ok, found, fatal } : { check, ok, fatal, problem, remedy };
+}
+
+export function aboutCluster(found: Finding): Finding {
+  return { ...found, isAboutCluster: true };
 }
 
 export function asWarning(found: Finding): Finding {

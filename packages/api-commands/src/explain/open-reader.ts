@@ -1,22 +1,31 @@
-import type { Invocation } from '@wherry/command-line';
+import type { RestClient } from '@wherry/client';
+import type { Invocation, Io } from '@wherry/command-line';
 import type { Get } from '@wherry/diagnosis';
 
 /** A node that does not answer must not hold up the diagnosis. */
 const nodeTimeoutMs = 10_000;
 
-/** Returns the time of the cluster, and a function that can only read from it. */
-export async function openReader({
-  session,
-  io,
-}: Pick<Invocation, 'session' | 'io'>): Promise<{ get: Get; nowMs: number }> {
-  const client = await session.client();
+interface Reader {
+  get: Get;
+  nowMs: number;
+}
 
+/** Returns the time of the cluster, and a function that can only read from it. */
+export async function openReader({ session, io }: Pick<Invocation, 'session' | 'io'>): Promise<Reader> {
+  return await readerOf(await session.client(), session.timeoutMs, io);
+}
+
+export async function readerOf(
+  client: RestClient,
+  timeoutMs: number | undefined,
+  io: Pick<Io, 'signal' | 'now'>,
+): Promise<Reader> {
   const send = (path: string, accept?: string) =>
     client.raw({
       method: 'GET',
       path,
       accept,
-      timeoutMs: path.includes('/log?') || path.includes('/proxy/stats/') ? nodeTimeoutMs : session.timeoutMs,
+      timeoutMs: path.includes('/log?') || path.includes('/proxy/stats/') ? nodeTimeoutMs : timeoutMs,
       signal: io.signal,
     });
   // The ages of objects refer to the cluster's clock, which may differ from that of a laptop.

@@ -1,6 +1,6 @@
 // Reads the Secrets of failing pods, and the ConfigMaps of all pods whose log is examined.
 // No value of a Secret leaves this file.
-import type { ConfigMap, Pod } from '@wherry/api';
+import type { ConfigMap, Pod, Secret } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { append, type ClusterView } from '../cluster-view.ts';
 import { keyOf } from '../finding.ts';
@@ -78,6 +78,13 @@ export async function readEntries(
     unreadSecrets: sources.filter((one) => one.kind === 'Secret' && !answered.has(one)).length,
     hide: (text, namespace = '') => hide(text, hidden.get(namespace) ?? []),
   };
+}
+
+/** Returns a function that removes the values of these Secrets from a text, except for the given names. */
+export function hiderOf(secrets: readonly Secret[], names: ReadonlySet<string | undefined>): (text: string) => string {
+  const values = secrets.flatMap(({ data = {} }) => Object.values(data).map((stored) => decode(stored ?? '')));
+  const hidden = hiddenTexts(values, names);
+  return (text) => hide(text, hidden);
 }
 
 function sourcesOfPod({ metadata: { namespace }, spec }: Pod, kind: Source['kind']): Source[] {

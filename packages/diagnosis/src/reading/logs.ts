@@ -1,5 +1,6 @@
 import type { Event, Pod } from '@wherry/api';
 import { getCondition, isPodActive, isPodReady } from '@wherry/api/pod-logic';
+import type { KubeObject } from '@wherry/apimachinery';
 import { crashedContainers } from '../checks/pods/crashes.ts';
 import { containersOf } from '../checks/pod-state.ts';
 import { ClusterView } from '../cluster-view.ts';
@@ -22,6 +23,8 @@ interface LogOptions {
 const logLines = 30;
 /** A stack trace often follows the error that ends a program. */
 const crashLogLines = 100;
+const knownProbeResult =
+  /HTTP probe failed with statuscode: \d{3}|connection refused|deadline exceeded|timed out|OCI runtime exec failed/;
 
 /** Reads the end of the log of each container, in one pod of each workload. Containers with problems come first. */
 export async function readLogs(
@@ -96,10 +99,25 @@ export async function readSettings(lister: Lister, view: ClusterView): Promise<v
   }
   for (const pod of failing)
     for (const { ended } of crashedContainers(view, pod)) ended.message &&= hide(ended.message, pod.metadata.namespace);
-  const outputs = lister.snapshot.objects.filter(
-    (one): one is Event => one.kind === 'Event' && /^Unhealthy$|Hook$/.test((one as Event).reason ?? ''),
-  );
-  for (const event of outputs) event.message &&= hide(event.message, event.involvedObject.namespace);
+  for (const event of lister.snapshot.objects.filter(hasOutput))
+    event.message &&= hide(event.message, event.involvedObject.namespace);
+}
+
+/** Removes the termination messages of containers, and the output of probes and hooks. */
+export function removeOutput(objects: readonly KubeObject[]): void {
+  const pods = objects.filter(({ kind }) => kind === 'Pod') as Pod[];
+  for (const { status } of pods.flatMap(containersOf))
+    for (const ended of [status.state?.terminated, status.lastState?.terminated]) delete ended?.message;
+  for (const event of objects.filter(hasOutput)) {
+    const { message = '' } = event;
+    const start = /^\w+ (probe|hook) (failed|errored)/.exec(message)?.[0] ?? '';
+    const result = knownProbeResult.exec(message)?.[0];
+    event.message = result === undefined ? `${start}:` : `${start}: ${result}`;
+  }
+}
+
+function hasOutput(object: KubeObject): object is Event {
+  return object.kind === 'Event' && /^Unhealthy$|Hook$/.test((object as Event).reason ?? '');
 }
 
 function shorten(line: string): string {

@@ -71,7 +71,7 @@ export async function examineShop(
   };
 }
 
-function serve(objects: readonly KubeObject[], { errors = {}, logs = {} }: Options): Get {
+export function serve(objects: readonly KubeObject[], { errors = {}, logs = {} }: Options = {}): Get {
   const lists = Map.groupBy(objects, (one) => `${one.apiVersion}/${pluralOf(one)}`);
   const samples = [...lists.values()].flatMap((list) => list.slice(0, 1)).filter(isCustom);
   const groups = [...new Set(samples.map(({ apiVersion = '' }) => apiVersion))].map((apiVersion) => {

@@ -44,4 +44,6 @@ test('reports a backup that is overdue, but not while the apiserver was stopped'
   );
   expect(late(undefined, nowMs - 2 * hour)).toContain('no backup since');
   expect(late(nowMs - 9 * hour, nowMs - 1_000)).toBeUndefined();
+  // A host that restarts more often than its backups are due must not hide that they have ended.
+  expect(late(nowMs - 9 * hour, nowMs - hour / 2)).toContain('no backup since 2026-03-04T03:00:00.000Z');
 });

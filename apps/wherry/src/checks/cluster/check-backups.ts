@@ -153,7 +153,7 @@ function describeRun({ sinceMs }: LockHolder): string {
   return `backup or a restore of volumes has been running since ${new Date(sinceMs).toISOString()}`;
 }
 
-/** Returns an error if a backup is overdue. The time in which the apiserver was stopped does not count. */
+/** Returns an error if a backup is overdue. After a start of the daemons, the host has some minutes to catch up. */
 export function lateBackupProblem(times: {
   latestMs: number | undefined;
   startedMs: number | undefined;
@@ -163,7 +163,8 @@ export function lateBackupProblem(times: {
   overrunMs?: number;
 }): string | undefined {
   const { latestMs, startedMs, intervalMs, nowMs, overrunMs = 0 } = times;
-  const sinceMs = Math.max(latestMs ?? 0, startedMs ?? nowMs);
-  if (nowMs - sinceMs <= intervalMs + graceMs + overrunMs) return undefined;
+  const sinceMs = latestMs || (startedMs ?? nowMs);
+  const dueMs = Math.max(sinceMs + intervalMs, startedMs ?? nowMs);
+  if (nowMs <= dueMs + graceMs + overrunMs) return undefined;
   return `no backup since ${new Date(sinceMs).toISOString()}, but one is due every ${Math.round(intervalMs / 60_000)} minutes`;
 }

@@ -17,15 +17,19 @@ export interface DaemonHealth extends DaemonState {
   problem?: string | undefined;
 }
 
-/** Checks the daemons of this host. */
-export async function checkDaemons(paths: ClusterPaths, daemons: Daemons): Promise<DaemonHealth[]> {
+/** Checks the daemons of this host. Their versions cost the start of a program. */
+export async function checkDaemons(
+  paths: ClusterPaths,
+  daemons: Daemons,
+  withVersions = true,
+): Promise<DaemonHealth[]> {
   const states = await listDaemons(paths, daemons);
   const versions = new Map<string, Promise<string | undefined>>();
   return await Promise.all(
     states.map(async (state): Promise<DaemonHealth> => {
       const [program = '', main = ''] = state.command;
       const { place: folder, kubeProxy } = findInstallation(main);
-      if (!versions.has(folder)) versions.set(folder, readVersion(program, kubeProxy));
+      if (withVersions && !versions.has(folder)) versions.set(folder, readVersion(program, kubeProxy));
       const [problem, version] = await Promise.all([daemonProblem(state), versions.get(folder)]);
       return { ...state, healthy: problem === undefined, version, problem };
     }),

@@ -6,7 +6,7 @@ import { findCertificates } from '../../certs/find-certificates.ts';
 import { checkRotation } from '../../certs/rotation/host-progress.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import type { Host } from '../../config/host.ts';
-import { finding, type Finding } from '../../host/finding.ts';
+import { aboutCluster, finding, type Finding } from '../../host/finding.ts';
 import { apiRemedy } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
@@ -33,7 +33,7 @@ export async function checkMembership(paths: ClusterPaths, host: Host, now: Date
       checkRanges(host.cluster, await gatherRoutes(familiesOf(host.cluster.networking))),
     ),
     orUnchecked('images', () => checkImages(paths, host)),
-    orUnchecked('network', () => checkAmongNodes(paths, host)),
+    orUnchecked('network', () => checkAmongNodes(paths, host)).then((found) => found.map(aboutCluster)),
   ]);
   if (host.movedFrom === undefined) return groups.flat();
   const problem = `the move from ${host.movedFrom} to ${host.nodeIp} is not complete`;

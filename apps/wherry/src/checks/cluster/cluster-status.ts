@@ -5,7 +5,7 @@ import { etcdClientUrls } from '../../config/control-plane.ts';
 import { knownStoreEndpoints } from '../../config/host.ts';
 import { setupOf } from '../../config/setup.ts';
 import type { DaemonManager } from '../../daemons/managers/daemon-manager.ts';
-import type { Finding } from '../../host/finding.ts';
+import { aboutCluster, type Finding } from '../../host/finding.ts';
 import { findCompleteHost, readJoinedHost } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { hasAddress } from '../../host/network/host-address.ts';
@@ -20,7 +20,8 @@ import { type ApiserverHealth, checkApiservers } from './check-apiservers.ts';
 import { type BackupHealth, checkBackups } from './check-backups.ts';
 import { checkDaemons, type DaemonHealth } from './check-daemons.ts';
 import { checkLeaders, checkNodes, type LeaderHealth, type NodeHealth } from './check-leaders-and-nodes.ts';
-import { checkMembership } from './check-membership.ts';
+import { checkMembership, orUnchecked } from './check-membership.ts';
+import { checkNotifications } from './check-notifications.ts';
 import { checkVolumeBackups } from './check-volume-backups.ts';
 import { explainOutage } from './explain-outage.ts';
 
@@ -46,6 +47,7 @@ export interface ClusterStatus {
 export async function clusterStatus(
   paths: ClusterPaths,
   services: Pick<DaemonManager, 'list' | 'findUnit'>,
+  { withVersions = true } = {},
 ): Promise<ClusterStatus> {
   const at = new Date();
   const access = clusterClientConfig(paths);
@@ -64,7 +66,7 @@ export async function clusterStatus(
   }
   await using client = new RestClient(access);
   const [local, apiservers, firstTry, leaders, nodes, backups, checks, { survey, failure }] = await Promise.all([
-    toSection(checkDaemons(paths, services)),
+    toSection(checkDaemons(paths, services, withVersions)),
     toSection(checkApiservers(access)),
     toSection(checkHostStore(paths)),
     toSection(checkLeaders(client, at)),
@@ -79,7 +81,7 @@ export async function clusterStatus(
   const isServed = apiservers.items?.some(({ ready }) => ready) === true;
   const outage = explainOutage(paths, { isServed, members: store.items, nodes: nodes.items ?? [], survey });
   if (failure !== undefined) checks.items?.push(failure);
-  if (nodes.items !== undefined) checks.items?.push(...(await checkVolumeBackups(client, at)));
+  if (nodes.items !== undefined) checks.items?.push(...(await checkVolumeBackups(client, at)).map(aboutCluster));
   return { at, services: local, apiservers, store, leaders, nodes, backups, checks, outage };
 }
 
@@ -96,7 +98,10 @@ async function surveyCluster(paths: ClusterPaths): Promise<{ survey?: Survey; fa
 async function checkThisHost(paths: ClusterPaths, now: Date): Promise<Finding[]> {
   const host = findCompleteHost(paths);
   if (host === undefined) return [];
-  const findings = await checkMembership(paths, host, now);
+  const findings = [
+    ...(await checkMembership(paths, host, now)),
+    ...(await orUnchecked('notifications', async () => checkNotifications(paths, now))),
+  ];
   if (!setupOf(host).hasOtherHosts) return findings;
   const gone = listAddresses(host)
     .filter((address) => !hasAddress(address))

@@ -1,6 +1,6 @@
-import { createInterface } from 'node:readline';
 import { CliError, type Io, readInput } from '@wherry/command-line';
 import { SudoPassword } from '../../life-cycle/remote-hosts/sudo.ts';
+import { askForSecret } from '../output.ts';
 
 /** Returns the source of the password for sudo: standard input, or a question on the terminal. */
 export async function sudoPasswordFrom(io: Io, isOnStdin: boolean): Promise<SudoPassword> {
@@ -12,17 +12,10 @@ export async function sudoPasswordFrom(io: Io, isOnStdin: boolean): Promise<Sudo
   return new SudoPassword(() => Promise.resolve(password));
 }
 
-async function askForPassword({ stdin, stderr, signal }: Io, ssh: string): Promise<string> {
-  if (stdin.isTTY !== true || stdin.readableEnded)
+async function askForPassword(io: Io, ssh: string): Promise<string> {
+  if (io.stdin.isTTY !== true || io.stdin.readableEnded)
     throw new CliError(`${ssh}: sudo needs a password; run the command in a terminal, or use --sudo-password-stdin`);
-  // Without an output, readline edits the line and shows nothing. Ctrl+C and Ctrl+D close it.
-  const lines = createInterface({ input: stdin, terminal: true, historySize: 0, signal });
-  stderr.write('Password for sudo on the hosts: ');
-  const password = await new Promise<string>((resolve) => {
-    lines.once('line', resolve).once('close', () => resolve(''));
-  });
-  lines.close();
-  stderr.write('\n');
+  const password = await askForSecret(io, 'Password for sudo on the hosts: ');
   if (password === '') throw new CliError('no password was given');
   return password;
 }

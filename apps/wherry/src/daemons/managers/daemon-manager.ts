@@ -39,6 +39,9 @@ export interface DaemonManager {
   replaceSupervisor(options?: { always: boolean }): Promise<void>;
   /** Makes the host run `wherry maintain` of this installation at each boot, and regularly afterwards. */
   scheduleMaintenance(): Promise<void>;
+  /** Starts or ends the regular checks for notifications, as their settings demand. `scheduleMaintenance` does too. */
+  scheduleNotifications(): Promise<void>;
+  /** Ends the maintenance and those checks. */
   endMaintenance(): Promise<void>;
   /** Returns the unit files of systemd that are missing or incomplete. */
   findDamagedUnits?(): Damage[];

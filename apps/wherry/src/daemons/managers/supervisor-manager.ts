@@ -72,8 +72,9 @@ export function supervisorManager(
       signalProcess(state.pid, 'SIGKILL');
       await waitUntil('the supervisor exits', () => runningSupervisor(paths) === undefined);
     },
-    // The supervisor runs the maintenance for as long as it runs.
+    // The supervisor runs the maintenance and the checks for notifications for as long as it runs.
     scheduleMaintenance: () => Promise.resolve(),
+    scheduleNotifications: () => Promise.resolve(),
     endMaintenance: () => Promise.resolve(),
     stop: async (name) => {
       const service = readServiceFile(paths, name);

@@ -6,6 +6,8 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { damageCases, damages, readTree } from '@wherry/harness/file-damage';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import type { Component, Host } from '../../config/host.ts';
+import { encodeNotificationSettings } from '../../config/notification-settings.ts';
+import { notificationSettingsPath } from '../../host/files/notification-files.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { hostDaemon } from '../host-daemons.ts';
@@ -50,7 +52,8 @@ function parseUnit(text: string): Map<string, Map<string, string[]>> {
 
 describe('the systemd units', () => {
   test('exist for every daemon of a host', () => {
-    const expected = [...apps.map((app) => `${app}.service`), 'maintenance.service', 'maintenance.timer'];
+    const timed = ['maintenance', 'notifications'].flatMap((name) => [`${name}.service`, `${name}.timer`]);
+    const expected = [...apps.map((app) => `${app}.service`), ...timed];
     expect(readdirSync(deployFilePath('systemd')).toSorted()).toEqual(expected.toSorted());
   });
 
@@ -282,6 +285,22 @@ describe('daemons as systemd units', () => {
     await services.endMaintenance();
     await services.endMaintenance();
     expect(calls.slice(2)).toEqual([`disable --now ${timer}`, `stop ${service}`, 'daemon-reload']);
+    expect(readdirSync(folder())).toEqual([]);
+  });
+
+  test('have a second timer while the host has settings for notifications', async () => {
+    const timer = join(folder(), unitName(paths, 'notifications').replace('.service', '.timer'));
+    const enable = () =>
+      writeFileSync(notificationSettingsPath(paths), encodeNotificationSettings({ url: 'http://a/b', interval: '1m' }));
+    enable();
+    await services.scheduleMaintenance();
+    expect(readFileSync(timer, 'utf8')).toContain('OnUnitInactiveSec=60000ms\n');
+    rmSync(notificationSettingsPath(paths));
+    await services.scheduleNotifications();
+    expect(readdirSync(folder()).join()).not.toContain('notifications');
+    enable();
+    await services.scheduleNotifications();
+    await services.endMaintenance();
     expect(readdirSync(folder())).toEqual([]);
   });
 

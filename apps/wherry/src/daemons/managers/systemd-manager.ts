@@ -3,11 +3,12 @@ import { existsSync, globSync, lstatSync, mkdirSync, readdirSync, readFileSync, 
 import { join } from 'node:path';
 import { flushFolder, runProgram, writeFileAtomicallySync } from '@wherry/basics';
 import { deployFilePath, programPath } from '@wherry/bundle/program-path';
+import { checkIntervalMs, hasNotifications } from '../../host/files/notification-files.ts';
 import type { Damage } from '../../host/files/record-file.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { formatLogLine } from '../../host/processes/log-line.ts';
 import { readFileIfExists, startTimeOf } from '../../host/processes/proc.ts';
-import { daemonEnvironment, homeArgs } from '../../host/processes/processes.ts';
+import { daemonEnvironment, homeArgs, wherryCommandLine } from '../../host/processes/processes.ts';
 import {
   readServiceFile,
   readServiceFiles,
@@ -17,7 +18,7 @@ import {
   writeServiceFile,
 } from '../service-files.ts';
 import { type DaemonManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
-import { renderUnit } from './systemd-unit.ts';
+import { renderUnit, type UnitFacts } from './systemd-unit.ts';
 
 /** Time limit for systemctl, which waits up to 15 s for a daemon to stop. */
 const timeoutMs = 60_000;
@@ -86,7 +87,7 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
     },
     // systemd itself is not replaced by an upgrade of Wherry.
     replaceSupervisor: () => Promise.resolve(),
-    ...maintenanceTimer(paths, host),
+    ...maintenanceTimers(paths, host),
     stop: async (name) => {
       const service = readServiceFile(paths, name);
       // The unit outlives a lost disk, which has the service file.
@@ -119,36 +120,56 @@ interface Unit {
   isEnabled: boolean;
 }
 
-function maintenanceTimer(
+type TimedUnits = [service: Unit, timer: Unit];
+
+function maintenanceTimers(
   paths: ClusterPaths,
   host: SystemdHost,
-): Pick<DaemonManager, 'scheduleMaintenance' | 'endMaintenance'> {
+): Pick<DaemonManager, 'scheduleMaintenance' | 'scheduleNotifications' | 'endMaintenance'> {
   const pathOf = ({ name }: Unit): string => join(host.unitFolder, name);
+  const start = async (units: TimedUnits): Promise<void> => {
+    await writeUnits(host, units);
+    await host.run('systemctl', ['enable', '--now', units[1].name]);
+  };
+  const end = async (units: TimedUnits): Promise<void> => {
+    if (!units.some((unit) => existsSync(pathOf(unit)))) return;
+    if (units.some((unit) => unitProblem(host, unit) !== undefined)) await writeUnits(host, units);
+    const [service, timer] = units;
+    await host.run('systemctl', ['disable', '--now', timer.name]);
+    await host.run('systemctl', ['stop', service.name]);
+    for (const unit of units) rmSync(pathOf(unit));
+    await host.run('systemctl', ['daemon-reload']);
+  };
+  const scheduleNotifications = (): Promise<void> => (hasNotifications(paths) ? start : end)(notificationUnits(paths));
   return {
+    scheduleNotifications,
     scheduleMaintenance: async () => {
-      const [service, timer] = maintenanceUnits(paths);
-      await writeUnits(host, [service, timer]);
-      await host.run('systemctl', ['enable', '--now', timer.name]);
+      await start(maintenanceUnits(paths));
+      await scheduleNotifications();
     },
     endMaintenance: async () => {
-      const units = maintenanceUnits(paths);
-      if (!units.some((unit) => existsSync(pathOf(unit)))) return;
-      if (units.some((unit) => unitProblem(host, unit) !== undefined)) await writeUnits(host, units);
-      const [service, timer] = units;
-      await host.run('systemctl', ['disable', '--now', timer.name]);
-      await host.run('systemctl', ['stop', service.name]);
-      for (const unit of units) rmSync(pathOf(unit));
-      await host.run('systemctl', ['daemon-reload']);
+      await end(maintenanceUnits(paths));
+      await end(notificationUnits(paths));
     },
   };
 }
 
-function maintenanceUnits(paths: ClusterPaths): [service: Unit, timer: Unit] {
+function maintenanceUnits(paths: ClusterPaths): TimedUnits {
   const command = [process.execPath, programPath('maintain-if-due'), ...homeArgs(paths)];
-  const facts = { home: paths.home, command, environment: {} };
+  return timedUnits(paths, 'maintenance', { command });
+}
+
+/** The checks have units of their own, so that neither a long backup nor a silent receiver delays the other. */
+function notificationUnits(paths: ClusterPaths): TimedUnits {
+  const command = wherryCommandLine(paths, 'notifications', 'check');
+  return timedUnits(paths, 'notifications', { command, intervalMs: checkIntervalMs(paths) });
+}
+
+function timedUnits(paths: ClusterPaths, name: string, given: Pick<UnitFacts, 'command' | 'intervalMs'>): TimedUnits {
+  const facts = { home: paths.home, environment: {}, ...given };
   const unit = (kind: 'service' | 'timer'): Unit => ({
-    name: unitName(paths, 'maintenance').replace(/service$/, kind),
-    text: renderUnit(readFileSync(join(deployFilePath('systemd'), `maintenance.${kind}`), 'utf8'), facts),
+    name: unitName(paths, name).replace(/service$/, kind),
+    text: renderUnit(readFileSync(join(deployFilePath('systemd'), `${name}.${kind}`), 'utf8'), facts),
     isEnabled: kind === 'timer',
   });
   return [unit('service'), unit('timer')];
@@ -168,7 +189,7 @@ async function removeUnit(paths: ClusterPaths, host: SystemdHost, name: string):
     await host.run('systemctl', ['disable', '--now', unitName(paths, name)]);
     rmSync(path);
     // All clusters of this host share the slice, and its end would stop their daemons.
-    if (!readdirSync(host.unitFolder).some((file) => /^wherry-.*(?<!maintenance)\.service$/.test(file)))
+    if (!readdirSync(host.unitFolder).some((file) => /^wherry-.*(?<!maintenance|notifications)\.service$/.test(file)))
       await host.run('systemctl', ['stop', 'wherry.slice']);
     await host.run('systemctl', ['daemon-reload']);
   }
@@ -177,7 +198,7 @@ async function removeUnit(paths: ClusterPaths, host: SystemdHost, name: string):
 
 function findDamagedUnits(paths: ClusterPaths, host: SystemdHost): Damage[] {
   const daemons = readServiceFiles(paths).map((service) => daemonUnit(paths, service));
-  const units = [...daemons, ...maintenanceUnits(paths)];
+  const units = [...daemons, ...maintenanceUnits(paths), ...(hasNotifications(paths) ? notificationUnits(paths) : [])];
   // Without any unit, the host may have been set up for the supervisor.
   if (daemons.length === 0 || !units.some(({ name }) => existsSync(join(host.unitFolder, name)))) return [];
   return units.flatMap((unit): Damage[] => {

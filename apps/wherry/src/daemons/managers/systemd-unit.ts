@@ -4,6 +4,8 @@ export interface UnitFacts {
   home: string;
   command: readonly string[];
   environment: Readonly<Record<string, string>>;
+  /** The pause between two runs, for a timer. */
+  intervalMs?: number;
 }
 
 /** Folders that ProtectHome hides. On some distributions, /home and /root are links into /var. */
@@ -33,6 +35,7 @@ export function renderUnit(template: string, facts: UnitFacts): string {
     ENVIRONMENT: Object.entries(facts.environment)
       .map(([name, value]) => `Environment=${quote(`${name}=${value}`)}`)
       .join('\n'),
+    INTERVAL: `${facts.intervalMs}ms`,
     PROTECT_HOME: homeProtection(folders, usesHome),
     PRIVATE_TMP: usesTemporary ? 'no' : 'yes',
     PORT_CAPABILITY: hasPrivilegedPort ? 'CAP_NET_BIND_SERVICE' : '',

@@ -5,6 +5,7 @@ import { stringify } from 'yaml';
 import { isSameSettings } from '../../config/change-settings.ts';
 import { withoutOwnEndpoint } from '../../config/cluster-configuration.ts';
 import type { ExtraArg } from '../../config/extra-args.ts';
+import { encodeNotificationSettings } from '../../config/notification-settings.ts';
 import { hostSettings } from '../../config/setting-table.ts';
 import { rowsOf, type SettingRow, valueAt } from '../../config/setting.ts';
 import { removeEmptyFields } from '../../config/settings.ts';
@@ -23,6 +24,8 @@ export interface SettingChanges {
   assignments: string[];
   /** The new content of registries.yaml. */
   registries: string | undefined;
+  /** The input for `wherry notifications enable`. */
+  notifications: string | undefined;
 }
 
 /**
@@ -35,18 +38,25 @@ export function planSettings(host: FoundHost, mayUpdate: boolean): { changes: Se
   // `init` and `join` get the flags of the kubelet themselves.
   const present = isNew ? { kubeletExtraArgs } : host.record!;
   const assignments = rowsOf(hostSettings).flatMap((row) => assignmentsOf(row, { ...host, kubeletExtraArgs }, present));
-  const all = { assignments, registries: hasOtherRegistries(host) ? stringify(host.registries) : undefined };
+  const all = {
+    assignments,
+    registries: hasOtherRegistries(host) ? stringify(host.registries) : undefined,
+    notifications: hasOtherNotifications(host) ? stringify(host.notifications) : undefined,
+  };
   if (mayUpdate) return { changes: all, kept: [] };
   const changes = {
     assignments: isNew ? assignments : [],
     registries: isNew && host.registriesText === '' ? all.registries : undefined,
+    notifications: isNew ? all.notifications : undefined,
   };
   return { changes, kept: changedNames(all).filter((name) => !changedNames(changes).includes(name)) };
 }
 
-export function changedNames({ assignments, registries }: SettingChanges): string[] {
+export function changedNames({ assignments, registries, notifications }: SettingChanges): string[] {
   const names = new Set(assignments.map((text) => text.slice(0, text.indexOf('='))));
-  return registries === undefined ? [...names] : [...names, 'registries'];
+  if (registries !== undefined) names.add('registries');
+  if (notifications !== undefined) names.add('notifications');
+  return [...names];
 }
 
 /** Returns the fields that differ from the file, and that apply only to a new host or cluster. */
@@ -75,10 +85,12 @@ export async function configureHosts(
     });
 }
 
-async function changeSettings(host: FoundHost, { assignments, registries }: SettingChanges): Promise<HostMessage[]> {
+async function changeSettings(host: FoundHost, changes: SettingChanges): Promise<HostMessage[]> {
+  const { assignments, registries, notifications } = changes;
   try {
     const log = registries === undefined ? '' : await runOnHost(host, replaceRegistries, { input: registries });
     const ofSettings = assignments.length === 0 ? [] : await changeHost(host, ['settings', 'set', ...assignments]);
+    if (notifications !== undefined) await changeHost(host, ['notifications', 'enable'], { input: notifications });
     return [...warningsIn(host, log), ...ofSettings];
   } catch (error) {
     throw new CliError(`${(error as Error).message}\nRemove the cause, and run the command with --update-settings`);
@@ -125,6 +137,10 @@ function hasOtherRegistries({ registries, registriesText }: FoundHost): boolean 
     // The hosts file has been checked, so an invalid file on the host differs from it.
     return true;
   }
+}
+
+function hasOtherNotifications({ notifications, notificationsText }: FoundHost): boolean {
+  return notifications !== undefined && encodeNotificationSettings(notifications).trim() !== notificationsText;
 }
 
 function differences(wanted: unknown, present: unknown, path: readonly string[]): string[] {

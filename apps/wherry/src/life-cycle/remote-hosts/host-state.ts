@@ -3,6 +3,7 @@ import { caCertHashes } from '../../certs/bootstrap/ca-cert-hash.ts';
 import type { Host } from '../../config/host.ts';
 import { setupOf } from '../../config/setup.ts';
 import { decodeHost, type StoredHost } from '../../config/stored-host.ts';
+import { notificationSettingsName } from '../../host/files/notification-files.ts';
 import type { ListedHost } from './hosts-file.ts';
 import { runOnHost, type SshTarget } from './ssh.ts';
 import { firstFormats } from './tarball.ts';
@@ -27,6 +28,8 @@ export interface HostState {
   formats: string;
   /** The content of registries.yaml; empty if there is none. */
   registriesText: string;
+  /** The content of notifications.json; empty if there is none. */
+  notificationsText: string;
 }
 
 export type FoundHost = ListedHost & SshTarget & HostState;
@@ -56,6 +59,7 @@ const commands = [
   'first "$lib/$previous/formats" | line',
   'first /var/lib/wherry/services/*.json | line',
   `first ${registriesFile} | line`,
+  `first /etc/wherry/${notificationSettingsName} | line`,
 ];
 
 export async function readHostState(target: SshTarget): Promise<HostState> {
@@ -73,6 +77,7 @@ export async function readHostState(target: SshTarget): Promise<HostState> {
     formats,
     service = '',
     registriesText = '',
+    notificationsText = '',
   ] = lines.map((line) => Buffer.from(line, 'base64').toString().trim());
   try {
     return {
@@ -88,6 +93,7 @@ export async function readHostState(target: SshTarget): Promise<HostState> {
       previous,
       formats: formats || firstFormats,
       registriesText,
+      notificationsText,
     };
   } catch (error) {
     if (error instanceof CliError) throw error;

@@ -5,6 +5,7 @@ import { hostBackupProblems } from '../../config/backup-settings.ts';
 import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { type HostListEntry, parseHostsConfiguration } from '../../config/configuration-file.ts';
 import type { Host } from '../../config/host.ts';
+import { notificationProblems, type NotificationSettings } from '../../config/notification-settings.ts';
 import { hostSettings } from '../../config/setting-table.ts';
 import { rowsOf, valueProblems } from '../../config/setting.ts';
 import type { Settings } from '../../config/settings.ts';
@@ -16,6 +17,8 @@ export interface ListedHost extends HostListEntry {
   /** The destination for ssh. */
   ssh: string;
   role: Host['role'];
+  /** The same for all hosts. */
+  notifications?: NotificationSettings | undefined;
 }
 
 /** The file of `wherry hosts apply`, with absolute paths. */
@@ -35,19 +38,21 @@ const placeholders = { nodeName: 'host', runtimeEndpoint: defaultDockerEndpoint 
 export function parseHostsFile(text: string, path: string): HostsFile {
   const { list, cluster } = parseHostsConfiguration(text, path);
   if (list === undefined) throw new Error(`${path}: the file contains no HostList`);
-  const { hosts = [], tarballs = [], kubeconfig, registries } = list;
+  const { hosts = [], tarballs = [], kubeconfig, registries, notifications } = list;
   const options = initOptions({}, { cluster }, placeholders);
   const problems = hosts.flatMap((host, index) => {
     const found = [...entryProblems(host), ...settingProblems(host, options.cluster)];
     return found.map((problem) => `hosts[${index}]: ${problem}`);
   });
   problems.push(...initProblems(options), ...registriesProblems(registries));
+  if (notifications !== undefined)
+    problems.push(...notificationProblems(notifications).map((problem) => `notifications: ${problem}`));
   if (tarballs.length === 0) problems.push('tarballs: name a tarball of Wherry for each architecture of the hosts');
   if (!hosts.some(({ role }) => role === 'control-plane')) problems.push('hosts: no host has the role control-plane');
   failOnProblems(problems.map((problem) => `${path}: ${problem}`));
   const absolute = (name: string): string => resolve(dirname(path), name.replace(/^~(?=\/)/, homedir));
   return {
-    hosts: hosts.map((host) => ({ ...host, registries: host.registries ?? registries })) as ListedHost[],
+    hosts: hosts.map((host) => ({ ...host, registries: host.registries ?? registries, notifications })) as ListedHost[],
     tarballs: tarballs.map(absolute),
     kubeconfig: absolute(kubeconfig || 'admin.kubeconfig'),
     cluster,

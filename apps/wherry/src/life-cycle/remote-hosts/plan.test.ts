@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { encodeNotificationSettings } from '../../config/notification-settings.ts';
 import type { FoundHost } from './host-state.ts';
 import { planHosts, taintAdvice } from './plan.ts';
 import { SudoPassword } from './sudo.ts';
@@ -22,6 +23,7 @@ function empty(ssh: string, more: Partial<FoundHost> = {}): FoundHost {
     sshConfig: undefined,
     sudoPassword: new SudoPassword(() => Promise.resolve('')),
     registriesText: '',
+    notificationsText: '',
     hostname: ssh,
     bootId: ssh,
     arch: 'amd64',
@@ -134,6 +136,17 @@ test('settings that the file does not name, and the layout of registries.yaml, a
   };
   const host = member('a', { ...settings, registriesText }, record);
   expect(planHosts([host], [tarball], cluster, { updateSettings: true }).first.action).toBe('none');
+});
+
+test('hosts get other notifications on request, and no warning shows a URL', () => {
+  const notifications = { delay: '1m', url: 'https://ntfy.example.com/topic' };
+  const notificationsText = encodeNotificationSettings({ url: notifications.url, delay: '1m' }).trim();
+  const found = [member('a', { notifications, notificationsText }), member('b', { notifications })];
+  expect(planHosts(found, [tarball], cluster).warnings).toEqual([
+    'b: the file differs in notifications; use --update-settings to apply it',
+  ]);
+  const { hosts } = planHosts([...found, empty('c', { notifications })], [tarball], cluster, { updateSettings: true });
+  expect(hosts.map(({ changes }) => changes.notifications !== undefined)).toEqual([false, true, true]);
 });
 
 test('another runtime or address is only reported', () => {

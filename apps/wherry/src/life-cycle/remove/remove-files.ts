@@ -6,6 +6,7 @@ import { directoryRecordName } from '@wherry/store/backup-directory';
 import { imageRecordPath } from '../../add-ons/images/image-record.ts';
 import { upSettingsFile } from '../../config/stored-host.ts';
 import { isWithin, realPathOf, removeFolder } from '../../host/files/mounts.ts';
+import { lastingRecordPath, notificationSettingsName } from '../../host/files/notification-files.ts';
 import { oldUpRecords } from '../../host/files/old-up-records.ts';
 import { hostRecordPath } from '../../host/host.ts';
 import { kubeconfigFiles } from '../../host/kubeconfigs/kubeconfigs.ts';
@@ -81,13 +82,14 @@ function listDataFiles({ paths, customHome }: RemovalOptions): string[] {
     'plugins/kubernetes.io',
   ];
   const isOwnConfig = (name: string): boolean =>
-    isKubeconfigRecord(name) || [upSettingsFile, ...kubeconfigFiles()].includes(name);
+    isKubeconfigRecord(name) || [upSettingsFile, notificationSettingsName, ...kubeconfigFiles()].includes(name);
   return [
     ...listMatching(state, (name) => stateFolders.test(name)),
     ...kubeletNames.map((name) => join(kubeletRoot, name)),
     ...[config, state, kubeletRoot].flatMap((folder) => listMatching(folder, isTemporaryName)),
     oldUpRecords(paths).runtime.path,
     imageRecordPath(paths),
+    lastingRecordPath(paths),
     paths.pki,
     ...(customHome ? listMatching(config, isOwnConfig) : [config]),
     // The host's record is removed late, because an interrupted command needs it when it is run again.

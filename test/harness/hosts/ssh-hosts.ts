@@ -38,10 +38,11 @@ export class Owner {
   }
 
   get applyArgs(): string[] {
-    return this.#argsOf('apply');
+    return this.argsOf('apply');
   }
 
-  #argsOf(verb: string): string[] {
+  /** Returns the arguments of `wherry` for a subcommand of `hosts`. */
+  argsOf(verb: string): string[] {
     return ['hosts', verb, '-f', this.file('hosts.yaml'), `--ssh-config=${this.file('ssh_config')}`];
   }
 
@@ -55,7 +56,8 @@ export class Owner {
     ];
     for (const host of this.#hosts.all) {
       lines.push(`Host ${host.name}`, `HostName ${host.address}`);
-      appendFileSync(this.file('known_hosts'), `${host.address} ${await startSshd(host, publicKey)}`);
+      appendFileSync(this.file('known_hosts'), `${host.address} ${await configureSshd(host, publicKey)}`);
+      await startSshd(host);
     }
     writeFileSync(this.file('ssh_config'), `${lines.join('\n')}\n`);
     for (const { name } of this.#hosts.all) await eventually(() => this.ssh(name, 'sudo -n true'));
@@ -98,8 +100,15 @@ export class Owner {
     return this.#run('remove', args);
   }
 
+  /** The hosts return only if they come from `startRebootingHosts`. */
+  reboot(...args: string[]): Promise<Result> {
+    if (this.#hosts.all.some(({ systemd }) => systemd === undefined))
+      throw new Error('only a host with its own systemd and PID namespace may be rebooted');
+    return this.#run('reboot', args);
+  }
+
   async #run(verb: string, args: string[]): Promise<Result> {
-    const all = [...this.#argsOf(verb), ...args, `--sudo-password-stdin=${this.#hasPassword}`];
+    const all = [...this.argsOf(verb), ...args, `--sudo-password-stdin=${this.#hasPassword}`];
     const result = await run(wherry, all, { timeoutMs, input: `${sudoPassword}\n` });
     appendFileSync(this.file('apply.log'), result.stdout + result.stderr);
     return result;
@@ -153,13 +162,20 @@ async function createKey(path: string): Promise<string> {
   return readFileSync(`${path}.pub`, 'utf8');
 }
 
-/** Returns the public key of the host. */
-async function startSshd(host: Host, authorizedKey: string): Promise<string> {
-  const onHost = (path: string): string => host.virtual.pathOf(path);
-  for (const folder of ['/var/lib/local', '/run/sshd', '/etc/ssh']) mkdirSync(onHost(folder), { recursive: true });
+/** Starts the sshd that `Owner.setUp` has configured, and restores the other changes that a boot loses. */
+export async function startSshd(host: Host): Promise<void> {
+  await host.ok(['mkdir', '-p', '/var/lib/local', '/run/sshd']);
   // Virtual hosts share /usr with the machine.
   await host.ok(['mount', '--bind', '/var/lib/local', '/usr/local']);
   await host.ok(['ln', '-s', host.engine.socket, '/run/docker.sock']);
+  const env = { LD_LIBRARY_PATH: globSync(`${sshd}/lib/*-linux-gnu`).join(':') };
+  await host.ok([`${sshd}/sbin/sshd`, '-E', '/var/log/sshd.log'], { env });
+}
+
+/** Returns the public key of the host. */
+async function configureSshd(host: Host, authorizedKey: string): Promise<string> {
+  const onHost = (path: string): string => host.virtual.pathOf(path);
+  mkdirSync(onHost('/etc/ssh'), { recursive: true });
   appendFileSync(onHost('/etc/passwd'), 'owner:*:4242:4242::/:/bin/sh\nsshd:*:4243:4243::/run/sshd:/bin/false\n');
   writeFileSync(onHost('/etc/sudoers'), sudoers);
   writeFileSync(onHost('/etc/ssh/authorized_keys'), authorizedKey);
@@ -172,8 +188,5 @@ async function startSshd(host: Host, authorizedKey: string): Promise<string> {
   lines.push('HostKey /etc/ssh/key', 'AuthorizedKeysFile /etc/ssh/authorized_keys', 'PasswordAuthentication no');
   lines.push('Subsystem sftp internal-sftp');
   writeFileSync(onHost('/etc/ssh/sshd_config'), `${lines.join('\n')}\n`);
-  const hostKey = await createKey(onHost('/etc/ssh/key'));
-  const env = { LD_LIBRARY_PATH: globSync(`${sshd}/lib/*-linux-gnu`).join(':') };
-  await host.ok([`${sshd}/sbin/sshd`, '-E', '/var/log/sshd.log'], { env });
-  return hostKey;
+  return await createKey(onHost('/etc/ssh/key'));
 }

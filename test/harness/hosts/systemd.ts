@@ -12,6 +12,7 @@ export class Systemd {
   readonly #virtual: VirtualHost;
   readonly #folder: string;
   readonly #pidFile: string;
+  #hasEnded = (): boolean => false;
 
   /** @param folder the folder of the host, which gets a copy of the journal */
   constructor(virtual: VirtualHost, folder: string) {
@@ -31,6 +32,11 @@ export class Systemd {
     return ['sh', '-ec', script.join('\n'), 'sh'];
   }
 
+  /** Whether process 1 of the last boot has ended, as it does after `systemctl reboot`. */
+  get hasEnded(): boolean {
+    return this.#hasEnded();
+  }
+
   /** Boots the virtual host, which must be on, up to basic.target. */
   async boot(): Promise<void> {
     rmSync(this.#pidFile, { force: true });
@@ -42,6 +48,7 @@ export class Systemd {
       [...this.#virtual.enter, 'unshare', '--pid', '--fork', script, this.#pidFile],
       log,
     );
+    this.#hasEnded = hasEnded;
     await eventually('systemd has booted', async () => hasEnded() || this.systemctl('is-active', 'systemd-logind'));
     if (hasEnded()) throw new Error(`systemd has ended: ${lastLinesOf(log)}`);
     // The runner prints the end of this file after a failure.

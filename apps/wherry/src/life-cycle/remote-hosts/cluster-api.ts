@@ -1,4 +1,4 @@
-import type { Node } from '@wherry/api';
+import { isNodeReady, type Node, type Pod } from '@wherry/api';
 import { readNodeFolders, type NodeFolders } from '@wherry/api/volume-usage';
 import { retry } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
@@ -7,8 +7,12 @@ import { commandTimeoutMs, runOnHost, type SshTarget } from './ssh.ts';
 
 // All requests run on a control plane, because this machine may reach nothing but the hosts' sshd.
 
-/** Distinguishes the cordon of these commands from that of the owner, also after an interruption. */
+/**
+ * Marks a node on which these commands work. Its value distinguishes their cordon from that of the owner, also after an
+ * interruption: it is `ownCordon`, `owner`, or `nobody` while the node accepts pods.
+ */
 const cordonAnnotation = 'wherry.io/cordoned-by';
+const ownCordon = 'wherry hosts';
 /** An apiserver may be starting, or the store may be electing a leader. */
 const changeLimits = { timeoutMs: 60_000, intervalMs: 1_000 };
 const asAdministrator = [
@@ -34,6 +38,39 @@ export async function deleteNode(plane: SshTarget, name: string): Promise<void> 
   await retry(() => request(plane, ['delete', `node/${name}`, '--ignore-not-found']), changeLimits);
 }
 
+/** Sets an annotation of nodes with one command, or removes it. */
+export async function annotateNodes(
+  plane: SshTarget,
+  names: readonly string[],
+  key: string,
+  value: string | undefined,
+): Promise<void> {
+  const change = value === undefined ? `${key}-` : `${key}=${value}`;
+  const nodes = names.map((name) => `node/${name}`);
+  await retry(() => request(plane, ['annotate', '--overwrite', ...nodes, change]), changeLimits);
+}
+
+/** Asks once for the eviction of a pod, and does not wait for its end. A pod that is gone is no error. */
+export async function evictPod(plane: SshTarget, { metadata: { name, namespace, uid } }: Pod): Promise<void> {
+  const deleteOptions = { preconditions: { uid } };
+  const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace }, deleteOptions };
+  const args = ['create', `--raw=/api/v1/namespaces/${namespace}/pods/${name}/eviction`, '--filename=-'];
+  try {
+    await request(plane, args, JSON.stringify(eviction));
+  } catch (error) {
+    if (!(error instanceof HostError)) throw error;
+    if (/\((NotFound|Conflict)\)/.test(error.text)) return;
+    throw new CliError(`the pod ${namespace}/${name} was not evicted: ${error.text}`);
+  }
+}
+
+/** Returns the remark for a drain that is skipped, if the pods of a node have nowhere to go. */
+export function whyNoDrain(nodes: readonly Node[], name: string): string | undefined {
+  const others = nodes.filter(({ metadata }) => metadata.name !== name);
+  if (others.some((node) => isNodeReady(node) && node.spec.unschedulable !== true)) return undefined;
+  return 'skipped, because no other node is ready and schedulable';
+}
+
 export interface DrainOptions {
   timeoutMs: number;
   /** Whether to delete pods that no controller would create again. */
@@ -42,10 +79,7 @@ export interface DrainOptions {
 
 /** Cordons a node and evicts its pods. The node stays cordoned after a failure too, until `undoCordon`. */
 export async function drainNode(plane: SshTarget, name: string, { timeoutMs, force }: DrainOptions): Promise<void> {
-  await retry(async () => {
-    const node = await readNode(plane, name);
-    if (node !== undefined && node.spec.unschedulable !== true) await setCordon(plane, node, true);
-  }, changeLimits);
+  await cordonNode(plane, name);
   const flags = ['--ignore-daemonsets', '--delete-emptydir-data', `--force=${force}`, `--timeout=${timeoutMs}ms`];
   try {
     const args = ['drain', `node/${name}`, ...flags];
@@ -56,21 +90,60 @@ export async function drainNode(plane: SshTarget, name: string, { timeoutMs, for
   }
 }
 
-/** Uncordons a node if `drainNode` has cordoned it, in this run or an earlier one. */
-export async function undoCordon(plane: SshTarget, name: string): Promise<void> {
-  await retry(async () => {
-    const node = await readNode(plane, name);
-    if (node?.metadata.annotations?.[cordonAnnotation] !== undefined) await setCordon(plane, node, false);
-  }, changeLimits);
+/** Cordons a node, unless the owner has. In both cases, the node has the annotation until `undoCordon`. */
+export function cordonNode(plane: SshTarget, name: string): Promise<void> {
+  return changeCordon(plane, name, (node) => {
+    if (node.spec.unschedulable !== true) return { by: ownCordon, unschedulable: true };
+    return hasOwnCordon(node) ? undefined : { by: 'owner' };
+  });
 }
 
-async function setCordon(plane: SshTarget, { metadata }: Node, isCordoned: boolean): Promise<void> {
-  const annotations = { [cordonAnnotation]: isCordoned ? 'wherry hosts' : null };
-  const patch = {
-    metadata: { resourceVersion: metadata.resourceVersion, annotations },
-    spec: { unschedulable: isCordoned ? true : null },
-  };
-  await request(plane, ['patch', `node/${metadata.name}`, '--type=merge', `--patch=${JSON.stringify(patch)}`]);
+/** Gives a node the annotation until `undoCordon`, and lets it accept pods unless the owner has cordoned it. */
+export function holdWithoutCordon(plane: SshTarget, name: string): Promise<void> {
+  return changeCordon(plane, name, (node) => {
+    if (hasOwnCordon(node)) return { by: 'nobody', unschedulable: null };
+    return { by: node.spec.unschedulable === true ? 'owner' : 'nobody' };
+  });
+}
+
+/** Removes the annotation, and uncordons a node if `cordonNode` has cordoned it, in this run or an earlier one. */
+export function undoCordon(plane: SshTarget, name: string): Promise<void> {
+  return changeCordon(plane, name, (node) => {
+    if (hasOwnCordon(node)) return { by: null, unschedulable: null };
+    return isHeld(node) ? { by: null } : undefined;
+  });
+}
+
+/** Whether a command has begun its work on a node, and has not ended it. */
+export function isHeld({ metadata }: Node): boolean {
+  return metadata.annotations?.[cordonAnnotation] !== undefined;
+}
+
+export function hasOwnCordon({ metadata }: Node): boolean {
+  return metadata.annotations?.[cordonAnnotation] === ownCordon;
+}
+
+/** The values of a merge patch, in which null removes a field. */
+interface CordonChange {
+  by: typeof ownCordon | 'owner' | 'nobody' | null;
+  unschedulable?: true | null;
+}
+
+async function changeCordon(
+  plane: SshTarget,
+  name: string,
+  decide: (node: Node) => CordonChange | undefined,
+): Promise<void> {
+  await retry(async () => {
+    const node = await readNode(plane, name);
+    const change = node && decide(node);
+    if (node === undefined || change === undefined) return;
+    const patch = {
+      metadata: { resourceVersion: node.metadata.resourceVersion, annotations: { [cordonAnnotation]: change.by } },
+      spec: { unschedulable: change.unschedulable },
+    };
+    await request(plane, ['patch', `node/${name}`, '--type=merge', `--patch=${JSON.stringify(patch)}`]);
+  }, changeLimits);
 }
 
 /** The output of `drain` repeats its reasons, and suggests flags that `wherry hosts` does not have. */
@@ -85,6 +158,6 @@ function explainDrain(log: string): string {
   return `${lastLine}; a PodDisruptionBudget has held back ${[...pods].join(', ')}`;
 }
 
-function request(plane: SshTarget, args: readonly string[]): Promise<string> {
-  return runOnHost(plane, asAdministrator, { args: [...args, '--request-timeout=20s'] });
+function request(plane: SshTarget, args: readonly string[], input = ''): Promise<string> {
+  return runOnHost(plane, asAdministrator, { args: [...args, '--request-timeout=20s'], input });
 }

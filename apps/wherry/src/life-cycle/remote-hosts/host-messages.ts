@@ -20,6 +20,9 @@ export class HostError extends CliError implements HostMessage {
 /** ssh has not logged in, so no command has run. */
 export class UnreachableError extends HostError {}
 
+/** The command has begun, and may have done its work. */
+export class ConnectionLostError extends HostError {}
+
 /** Returns each text once, after the hosts that have reported it. */
 export function mergeMessages(messages: readonly HostMessage[]): string[] {
   const groups = Map.groupBy(messages, ({ text }) => text);

@@ -1,6 +1,6 @@
 import { ConcurrencyLimit, ProgramError, type ProgramOptions, runProgram, shellWord } from '@wherry/basics';
 import { failOnProblems } from '../../checks/host-checks.ts';
-import { HostError, type HostMessage, mergeMessages, UnreachableError } from './host-messages.ts';
+import { ConnectionLostError, HostError, type HostMessage, mergeMessages, UnreachableError } from './host-messages.ts';
 import {
   answerSudo,
   asRoot,
@@ -140,7 +140,7 @@ function explain(
   const lastLine = text.split('\n').at(-1)!;
   if (reason !== 'failed') return new HostError(target, `ssh: ${text}`);
   if (output.includes(outputMark)) {
-    if (exitCode === 255) return new HostError(target, `the connection was lost: ${lastLine}`);
+    if (exitCode === 255) return new ConnectionLostError(target, `the connection was lost: ${lastLine}`);
     return new HostError(target, hasFullError ? text : text.replace(/^[^]*?^error: /m, ''));
   }
   if (rejectsPassword(detail)) return new WrongPasswordError(target, 'sudo has rejected the password');

@@ -2,7 +2,7 @@ import { isNodeReady, type Node } from '@wherry/api';
 import { retry } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import type { Progress } from '../../host/progress.ts';
-import { drainNode, readNode, readObjects, undoCordon } from './cluster-api.ts';
+import { drainNode, readNode, readObjects, undoCordon, whyNoDrain } from './cluster-api.ts';
 import type { HostMessage } from './host-messages.ts';
 import { readHostState, upgradeMark } from './host-state.ts';
 import type { Plan, PlannedHost } from './plan.ts';
@@ -52,9 +52,8 @@ export async function upgradeHosts(
 async function drain(plane: PlannedHost, host: PlannedHost, timeoutMs: number): Promise<string | void> {
   // The rest of an interrupted upgrade may have to start the only apiserver.
   if (host.running.includes(host.tarball.version)) return 'skipped, because its upgrade has begun';
-  const others = (await readObjects<Node>(plane, 'nodes')).filter(({ metadata }) => metadata.name !== host.nodeName);
-  if (!others.some((node) => isNodeReady(node) && node.spec.unschedulable !== true))
-    return 'skipped, because no other node is ready and schedulable';
+  const remark = whyNoDrain(await readObjects<Node>(plane, 'nodes'), host.nodeName);
+  if (remark !== undefined) return remark;
   await drainNode(plane, host.nodeName, { timeoutMs, force: false });
 }
 

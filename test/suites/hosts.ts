@@ -211,6 +211,14 @@ const stories: readonly Suite[] = [
     programs: [...ssh, 'openssl'],
   },
   {
+    name: 'ssh-reboot',
+    level: 'all',
+    minutes: 8,
+    files: 'test/hosts/ssh/reboot.test.ts',
+    covers: ['apps/wherry/src/life-cycle/remote-hosts', 'apps/kubelet/src/shutdown'],
+    programs: ssh,
+  },
+  {
     name: 'ssh-upgrade',
     level: 'all',
     minutes: 7,

@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { keyOf } from '@wherry/client';
 import {
   bool,
   type CommandSpec,
@@ -16,13 +17,15 @@ import { applyPlan, preparePlan } from '../../life-cycle/remote-hosts/apply.ts';
 import { changedNames } from '../../life-cycle/remote-hosts/host-settings.ts';
 import { hasRegistryLogins, type HostsFile, parseHostsFile } from '../../life-cycle/remote-hosts/hosts-file.ts';
 import type { Plan } from '../../life-cycle/remote-hosts/plan.ts';
+import { prepareReboot, type Reboot } from '../../life-cycle/remote-hosts/reboot/prepare-reboot.ts';
+import { rebootHosts } from '../../life-cycle/remote-hosts/reboot/reboot-hosts.ts';
 import { prepareRemoval, removalWarnings, removeHost } from '../../life-cycle/remote-hosts/remove-host.ts';
 import type { SshAccess } from '../../life-cycle/remote-hosts/ssh.ts';
 import { requireArguments } from '../flags.ts';
 import { confirm, printableLine, printTable } from '../output.ts';
 import { sudoPasswordFrom } from './sudo-password.ts';
 
-const maxDrainMs = 24 * 3_600_000;
+const maxWaitMs = 24 * 3_600_000;
 
 const sharedFlags = {
   filename: string('File with a HostList, and optionally a ClusterConfiguration', '', { short: 'f' }),
@@ -76,6 +79,45 @@ wherry hosts apply -f hosts.yaml --drain`,
   },
 });
 
+const rebootCommand = defineCommand({
+  name: 'reboot',
+  summary: 'Drain and reboot the hosts of a cluster, one at a time',
+  usage: '[NAME...] -f FILE [flags]',
+  description: `Drain a host, reboot it, and wait until its node, its member of the store and its pods are ready. Then go on with the next.
+
+NAME is the name of a node, or the field "ssh" of a host. The default is all hosts in the file. The drain deletes the data
+of emptyDir volumes. The command first lists the pods that no other node can run.
+
+The command refuses if a pod has no controller, or if the store would lose a majority that it could keep. It stops at the
+first host that does not return. If you run it again within three days, it skips the hosts that are done.`,
+  examples: `# Show the plan, and then reboot all hosts
+wherry hosts reboot -f hosts.yaml --dry-run
+wherry hosts reboot -f hosts.yaml
+
+# Reboot only the hosts whose updates ask for it
+wherry hosts reboot -f hosts.yaml --if-required`,
+  flags: {
+    ...sharedFlags,
+    'drain-timeout': duration('Time limit for draining one node, and for its pods to be ready again', 300_000),
+    'if-required': bool(
+      'Reboot only hosts that have /run/reboot-required, or on which "needs-restarting -r" asks for it',
+    ),
+    'return-timeout': duration('Time limit for one host to shut down, boot and have a ready node', 900_000),
+  },
+  run: async (invocation) => {
+    const { args, flags, out, err } = invocation;
+    checkTimeout('--return-timeout', flags['return-timeout']);
+    const limits = { drainTimeoutMs: flags['drain-timeout'], returnTimeoutMs: flags['return-timeout'] };
+    await withPlainErrors(async () => {
+      const { file, access } = await readSharedFlags(invocation);
+      const reboot = await prepareReboot(file, access, { names: args, ifRequired: flags['if-required'] });
+      printRebootPlan(reboot, out);
+      for (const warning of reboot.warnings) err(`Warning: ${printableLine(warning)}\n`);
+      if (!flags['dry-run']) out(await rebootHosts(reboot, limits));
+    });
+  },
+});
+
 const removeCommand = defineCommand({
   name: 'remove',
   summary: 'Drain a host, reset it, and remove it from its cluster',
@@ -117,7 +159,7 @@ export const hostsCommand: CommandSpec = {
   summary: 'Install, join and upgrade all hosts of a cluster over SSH, from one file',
   usage: 'SUBCOMMAND',
   flags: {},
-  subcommands: [applyCommand, removeCommand],
+  subcommands: [applyCommand, rebootCommand, removeCommand],
 };
 
 async function readSharedFlags({
@@ -130,12 +172,15 @@ async function readSharedFlags({
     throw new UsageError('--kubeconfig does not apply; set the field "kubeconfig" in the file');
   if (flags.filename === '-' && flags['sudo-password-stdin'])
     throw new UsageError('the file and the password cannot both come from standard input');
-  if (flags['drain-timeout'] < 1_000 || flags['drain-timeout'] > maxDrainMs)
-    throw new UsageError('--drain-timeout must be between 1s and 24h');
+  checkTimeout('--drain-timeout', flags['drain-timeout']);
   const file = parseHostsFile(await readInput(flags.filename, io), resolve(io.cwd, flags.filename));
   if (flags.filename !== '-' && hasRegistryLogins(file)) warnIfReadable(resolve(io.cwd, flags.filename));
   const sudoPassword = await sudoPasswordFrom(io, flags['sudo-password-stdin']);
   return { file, access: { sshConfig: flags['ssh-config'] || undefined, sudoPassword } };
+}
+
+function checkTimeout(flag: string, timeoutMs: number): void {
+  if (timeoutMs < 1_000 || timeoutMs > maxWaitMs) throw new UsageError(`${flag} must be between 1s and 24h`);
 }
 
 function warnIfReadable(path: string): void {
@@ -159,4 +204,19 @@ function printPlan({ hosts }: Plan, out: (text: string) => void): void {
   });
   const columns = ['HOST', 'NODE', 'ROLE', 'ACTION', 'VERSION', 'ARCH', 'NEW SETTINGS'];
   printTable({ flags: { output: '' }, out }, { columns, rows, json: rows });
+}
+
+function printRebootPlan({ hosts, waiting }: Reboot, out: (text: string) => void): void {
+  const print = (columns: string[], rows: string[][]): void =>
+    printTable({ flags: { output: '' }, out }, { columns, rows, json: rows });
+  print(
+    ['HOST', 'NODE', 'ACTION', 'REASON'],
+    hosts.map(({ ssh, nodeName, action, reason }) => [ssh, nodeName, action, reason]),
+  );
+  if (waiting.length === 0) return;
+  out('\nThese pods must wait for their node:\n');
+  print(
+    ['NODE', 'POD', 'REASON'],
+    waiting.map(({ nodeName, pod, reason }) => [nodeName, keyOf(pod), reason]),
+  );
 }

@@ -213,7 +213,7 @@ const stories: readonly Suite[] = [
   {
     name: 'ssh-reboot',
     level: 'all',
-    minutes: 8,
+    minutes: 9,
     files: 'test/hosts/ssh/reboot.test.ts',
     covers: ['apps/wherry/src/life-cycle/remote-hosts', 'apps/kubelet/src/shutdown'],
     programs: ssh,

@@ -13,6 +13,7 @@ import { start } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
 
 const maxGapMs = 5_000;
+const lastTwo = ['host2', 'host3'];
 let lab: RebootingHosts;
 let owner: Owner;
 let host2: Host;
@@ -73,7 +74,7 @@ test('the plan lists the pods that must wait for their node', async () => {
   const plan = await reboot(0, '--dry-run');
   expect(plan.match(/ reboot /g)).toHaveLength(3);
   expect(plan).toMatch(/^host1 +default\/database-\S+ +the data of the claim default\/data is on this node$/m);
-  expect(plan).toMatch(/^host3 +default\/printer-\S+ +host1: .*kubernetes.io\/hostname/m);
+  expect(plan).toMatch(/^host3 +default\/printer-\S+ +host1, host2: its nodeSelector requires \S.*=host3$/m);
   expect(plan).not.toMatch(/web-|cluster-dns/);
   expect(await traces()).toEqual({});
 });
@@ -109,19 +110,19 @@ test('all hosts reboot in turn, and a Service with two replicas has no long gap'
   await owner.kubectl(['wait', '--for=condition=Available', 'deployments', '--all', '--timeout=0']);
 });
 
-test('--if-required reboots only the host that asks for it, and the cordon of the owner stays', async () => {
+test('--if-required reboots only the host that asks for it, and its node has the annotation also without a drain', async () => {
   expect(await reboot(0, '--if-required')).toContain('No host needs a reboot.');
   await host2.ok(['touch', '/run/reboot-required']);
-  await owner.kubectl(['cordon', 'host2']);
+  await owner.kubectl(['cordon', 'host1', 'host3']);
   lab.keepOff(host2);
   const output = reboot(0, '--if-required');
   await eventually(() => host2.systemd!.hasEnded);
-  expect(await traces()).toEqual({ host2: 'cordoned, held, marked' });
+  expect(await traces()).toEqual({ host1: 'cordoned', host2: 'held, marked', host3: 'cordoned' });
   lab.letBoot(host2);
-  await output;
+  expect(await output).toContain('drain host2: skipped, because no other node is ready and schedulable');
   expect(lab.boots).toEqual(['host2']);
-  expect(await traces()).toEqual({ host2: 'cordoned' });
-  await owner.kubectl(['uncordon', 'host2']);
+  expect(await traces()).toEqual({ host1: 'cordoned', host3: 'cordoned' });
+  await owner.kubectl(['uncordon', 'host1', 'host3']);
 });
 
 test('--if-required tells the answer of needs-restarting from its failure', async () => {
@@ -137,14 +138,16 @@ test('--if-required tells the answer of needs-restarting from its failure', asyn
 
 test('an interrupted run stops again at a host that does not return', async () => {
   lab.keepOff(host2);
-  const killed = start('setsid', [wherry, ...owner.argsOf('reboot')]);
+  const killed = start('setsid', [wherry, ...owner.argsOf('reboot'), ...lastTwo]);
   await eventually(() => killed.child.exitCode !== null || host2.systemd!.hasEnded, 600_000);
   expect(killed.child.exitCode, killed.output()).toBeNull();
   process.kill(-killed.child.pid!, 'SIGKILL');
   await eventually(() => !host2.virtual.isOn);
-  expect(await reboot(1, '--return-timeout=1s')).toMatch(/error: host2: cannot log in[^]*have stopped at host2/);
-  expect(lab.boots).toEqual(['host1']);
-  expect(await traces()).toEqual({ host1: 'marked', host2: 'cordoned, held, marked' });
+  expect(await reboot(1, ...lastTwo, '--return-timeout=1s')).toMatch(
+    /error: host2: cannot log in[^]*have stopped at host2/,
+  );
+  expect(lab.boots).toEqual([]);
+  expect(await traces()).toEqual({ host2: 'cordoned, held, marked' });
 });
 
 test('no other control plane reboots while one is down', async () => {
@@ -152,11 +155,14 @@ test('no other control plane reboots while one is down', async () => {
   expect(await traces()).not.toHaveProperty('host3');
 });
 
-test('the same command continues with the hosts that are not done', async () => {
+test('the same command continues with the hosts that are not done, and the cordon of the owner stays', async () => {
+  await owner.kubectl(['cordon', 'host3']);
   lab.letBoot(host2);
-  await reboot(0);
+  await eventually(() => owner.ssh('host2', 'true'));
+  expect(await reboot(0, ...lastTwo)).toContain('these pods wait until you uncordon it: default/printer-');
   expect(lab.boots).toEqual(['host2', 'host3']);
-  expect(await traces()).toEqual({});
+  expect(await traces()).toEqual({ host3: 'cordoned' });
+  await owner.kubectl(['uncordon', 'host3']);
   expect((await reboot(0, '--dry-run')).match(/ reboot /g)).toHaveLength(3);
 });
 

@@ -67,7 +67,7 @@ function waiting(given: Parameters<typeof plan>[0]): string[] {
 test('all hosts reboot in the order of the file, unless some are named', () => {
   expect(steps({})).toBe('reboot a, reboot b, reboot c');
   expect(steps({ names: ['c', 'root@a'] })).toBe('reboot a, reboot c');
-  expect(() => plan({ names: ['d'] })).toThrow('the file has no host or node "d"');
+  expect(() => plan({ names: ['d'] })).toThrow('"d" is neither a host in the file');
 });
 
 test('--if-required selects the hosts that ask for a reboot, and does not guess', () => {
@@ -151,9 +151,16 @@ test('an old or damaged mark does not count', () => {
 
 test('a pod waits if no other node can run it', () => {
   const pods = [pod('free'), pod('pinned', { nodeSelector: { name: 'a' } }), pod('agent', {}, 'DaemonSet')];
-  expect(waiting({ pods })).toEqual([expect.stringMatching(/^pinned for a: b: .*name=a.*; c: /)]);
+  expect(waiting({ pods })).toEqual(['pinned for a: b, c: its nodeSelector requires the label name=a']);
   expect(waiting({ pods: [pod('free')], nodes: [node('a'), node('b', {}, 'False')], hosts: [host('a')] })).toEqual([
     'free for a: no other node is ready',
+  ]);
+});
+
+test('the owner learns which pods cannot return to a node that stays cordoned', () => {
+  const nodes = [{ ...node('a'), spec: { unschedulable: true } }, node('b'), node('c')];
+  expect(plan({ nodes, pods: [pod('free'), pod('pinned', { nodeSelector: { name: 'a' } })] }).warnings).toEqual([
+    'you have cordoned a, so these pods wait until you uncordon it: default/pinned',
   ]);
 });
 

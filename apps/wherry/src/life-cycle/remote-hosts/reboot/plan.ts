@@ -9,7 +9,7 @@ import { findEntry } from '../find-hosts.ts';
 import type { BootState } from './host-boot.ts';
 import { isRecent, markOf, type RebootMark } from './mark.ts';
 import { type Cluster, nodeNamed } from './read-cluster.ts';
-import { evictedPods, type WaitingPod, waitingPods } from './waiting-pods.ts';
+import { evictedPods, lockedOutPods, type WaitingPod, waitingPods } from './waiting-pods.ts';
 
 export interface HostFacts {
   readonly ssh: string;
@@ -54,7 +54,9 @@ export function planReboot<Host extends HostFacts>(facts: RebootFacts<Host>, sel
   const { cluster, members } = facts;
   const known = facts.hosts.map((host) => withMarkedNode(host, cluster.nodes));
   const unknown = selection.names.filter((name) => findEntry(known, name) === undefined);
-  failOnProblems(unknown.map((name) => `the file has no host or node ${JSON.stringify(name)}`));
+  failOnProblems(
+    unknown.map((name) => `${JSON.stringify(name)} is neither a host in the file nor the node of one that ssh reaches`),
+  );
   const decided = known.map((host) => ({ ...host, ...decide(host, facts, selection) }));
   // An unfinished node comes first, so that two are never cordoned at once. Pods of the others may also need it.
   const held = cluster.nodes.filter(isHeld).map(({ metadata }) => metadata.name);
@@ -73,7 +75,11 @@ export function planReboot<Host extends HostFacts>(facts: RebootFacts<Host>, sel
     }),
   );
   const waiting = rebooting.flatMap(({ nodeName }) => waitingPods(later, nodeName));
-  return { hosts, waiting, warnings: warningsAbout(hosts, facts) };
+  return { hosts, waiting, warnings: warningsAbout(hosts, { ...facts, cluster: later }) };
+}
+
+export function selects({ names }: Selection, { ssh, nodeName }: Pick<HostFacts, 'ssh' | 'nodeName'>): boolean {
+  return names.length === 0 || names.includes(ssh) || names.includes(nodeName);
 }
 
 /** Returns the reasons in the cluster why a node must not reboot now. */
@@ -96,9 +102,11 @@ function withMarkedNode<Host extends HostFacts>(host: Host, nodes: readonly Node
   return marked === undefined ? host : { ...host, nodeName: marked.metadata.name };
 }
 
-function decide({ ssh, nodeName, state }: HostFacts, facts: RebootFacts, { names, ifRequired }: Selection): Decision {
-  const isNamed = names.includes(ssh) || names.includes(nodeName);
-  const isSelected = isNamed || names.length === 0;
+function decide(host: HostFacts, facts: RebootFacts, selection: Selection): Decision {
+  const { nodeName, state } = host;
+  const { names, ifRequired } = selection;
+  const isSelected = selects(selection, host);
+  const isNamed = isSelected && names.length > 0;
   if (state?.hasJoined === false && !isNamed) return { action: 'none', reason: 'it has not joined' };
   const node = nodeNamed(facts.cluster, nodeName);
   const found = markOf(node);
@@ -150,6 +158,11 @@ function warningsAbout(hosts: RebootPlan['hosts'], { cluster, members, nowMs }: 
     warnings.push(
       'with fewer than three control planes, the API is away while one of them reboots. Other nodes keep their pods',
     );
+  for (const name of rebooting) {
+    const pods = lockedOutPods(cluster, name).map(keyOf);
+    if (pods.length > 0)
+      warnings.push(`you have cordoned ${name}, so these pods wait until you uncordon it: ${pods.join(', ')}`);
+  }
   for (const node of cluster.nodes) {
     const { name } = node.metadata;
     const mark = markOf(node);

@@ -4,7 +4,7 @@ import type { HostsFile } from '../hosts-file.ts';
 import { onEachHost, type SshAccess, type SshTarget } from '../ssh.ts';
 import { readMembers } from '../store-members.ts';
 import { readBootState } from './host-boot.ts';
-import { type HostFacts, planReboot, type RebootPlan, type Selection } from './plan.ts';
+import { type HostFacts, planReboot, type RebootPlan, type Selection, selects } from './plan.ts';
 import { readCluster } from './read-cluster.ts';
 
 export interface Reboot extends RebootPlan<HostFacts & SshTarget> {
@@ -23,7 +23,7 @@ export async function prepareReboot(file: HostsFile, access: SshAccess, selectio
   await requireOneCluster(file, entries, plane);
   const hosts = await onEachHost(entries, async ({ found, ...entry }) => {
     if (found === undefined) return { ...entry, state: undefined };
-    const boot = await readBootState(entry, selection.ifRequired);
+    const boot = await readBootState(entry, selection.ifRequired && selects(selection, entry));
     return { ...entry, state: { ...boot, hasJoined: found.record?.complete === true, isUpgrading: found.isUpgrading } };
   });
   const facts = { hosts, cluster: await readCluster(plane), members: await readMembers(plane), nowMs: Date.now() };

@@ -1,7 +1,7 @@
 import { CliError } from '@wherry/command-line';
 import { failOnProblems } from '../../../checks/host-checks.ts';
 import { Progress } from '../../../host/progress.ts';
-import { annotateNodes, holdWithoutCordon, undoCordon } from '../cluster-api.ts';
+import { annotateNodes, holdWithoutCordon, isHeld, undoCordon } from '../cluster-api.ts';
 import type { SshTarget } from '../ssh.ts';
 import { readMembers } from '../store-members.ts';
 import { drainInTurn } from './drain-in-turn.ts';
@@ -9,9 +9,10 @@ import { readBootId, startReboot } from './host-boot.ts';
 import { markAnnotation, type RebootMark } from './mark.ts';
 import { clusterProblems } from './plan.ts';
 import { choosePlane, type Reboot } from './prepare-reboot.ts';
-import { readCluster } from './read-cluster.ts';
+import { type Cluster, nodeNamed, readCluster } from './read-cluster.ts';
 import { countReady, type ReadyCounts } from './replicas.ts';
 import { waitForHost, waitForReplicas } from './wait-for-host.ts';
+import { lockedOutPods } from './waiting-pods.ts';
 
 export interface RebootLimits {
   /** The limit for a drain, and again for the pods after the reboot. */
@@ -52,8 +53,7 @@ async function rebootHost(turn: Turn): Promise<void> {
   const cluster = await readCluster(plane);
   failOnProblems(clusterProblems(nodeName, cluster, await readMembers(plane)));
   let bootId = await readBootId(host);
-  // An interrupted run may have evicted some pods already.
-  const ready = { ...countReady(cluster, nodeName), ...host.mark?.ready };
+  const ready = podsToExpect(cluster, host);
   const mark: RebootMark = { version: 1, startedAt: new Date().toISOString(), ssh, bootId, ready };
   await annotateNodes(plane, [nodeName], markAnnotation, JSON.stringify(mark));
   try {
@@ -70,6 +70,14 @@ async function rebootHost(turn: Turn): Promise<void> {
   }
   await progress.step(`reboot ${ssh}`, () => waitForHost(plane, host, bootId, turn.returnTimeoutMs));
   await reopenNode(turn, ready);
+}
+
+function podsToExpect(cluster: Cluster, { nodeName, mark }: Turn['host']): ReadyCounts {
+  const lockedOut = lockedOutPods(cluster, nodeName);
+  const ready = countReady({ ...cluster, pods: cluster.pods.filter((pod) => !lockedOut.includes(pod)) }, nodeName);
+  const node = nodeNamed(cluster, nodeName);
+  // An interrupted run may have evicted some pods already.
+  return node !== undefined && isHeld(node) ? { ...ready, ...mark?.ready } : ready;
 }
 
 async function finishHost(turn: Turn): Promise<void> {

@@ -4,7 +4,9 @@ import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { whyPodsDoNotFit } from '@wherry/diagnosis';
 import { planDrain } from '@wherry/kubectl/drain-plan';
 import { claimKeyOf, usersOf } from '../../volume-moves/cluster-objects.ts';
-import type { Cluster } from './read-cluster.ts';
+import { hasOwnCordon } from '../cluster-api.ts';
+import { type HostMessage, mergeMessages } from '../host-messages.ts';
+import { type Cluster, nodeNamed } from './read-cluster.ts';
 
 export interface WaitingPod {
   /** The node for which the pod waits. */
@@ -33,18 +35,28 @@ export function waitingPods(cluster: Cluster, nodeName: string): WaitingPod[] {
   return [...reasons].flatMap(([pod, reason]) => (reason === undefined ? [] : { nodeName, pod, reason }));
 }
 
+/** Returns the pods that cannot return after the reboot either, because the owner has cordoned their node. */
+export function lockedOutPods(cluster: Cluster, nodeName: string): Pod[] {
+  const node = nodeNamed(cluster, nodeName);
+  if (node?.spec.unschedulable !== true || hasOwnCordon(node)) return [];
+  return waitingPods(cluster, nodeName).flatMap(({ pod }) => (pod.spec.nodeName === nodeName ? pod : []));
+}
+
 function whyNoOtherNode(cluster: Cluster, pod: Pod, others: readonly Node[]): string | undefined {
   if (others.length === 0) return 'no other node is ready';
   const controller = cluster.controllers.find(({ metadata }) => metadata.uid === controllerOf(pod)?.uid);
   if (controller?.spec.template?.spec?.nodeName) return 'its template has a nodeName';
-  const problems = new Set<string>();
+  const problems: HostMessage[] = [];
   for (const node of others) {
     const problem = whyPodsDoNotFit(cluster, [pod], node, cluster);
     if (problem === undefined) return undefined;
-    problems.add(problem.replace(/^the pod \S+ cannot run on /, ''));
+    // Only the cause is kept. The hints are meant for a pod that cannot run anywhere.
+    problems.push({ ssh: node.metadata.name, text: problem.replace(/^.*?: |\. .*/g, '') });
   }
   const local = cluster.volumes.find(
     (one) => claimKeysOfPod(pod).includes(claimKeyOf(one)) && !others.some((node) => nodeReachesVolume(node, one)),
   );
-  return local === undefined ? [...problems].join('; ') : `the data of the claim ${claimKeyOf(local)} is on this node`;
+  return local === undefined
+    ? mergeMessages(problems).join('; ')
+    : `the data of the claim ${claimKeyOf(local)} is on this node`;
 }

@@ -219,6 +219,14 @@ const stories: readonly Suite[] = [
     programs: ssh,
   },
   {
+    name: 'ssh-reboot-one-host',
+    level: 'all',
+    minutes: 2,
+    files: 'test/hosts/ssh/reboot-one-host.test.ts',
+    covers: ['apps/wherry/src/life-cycle/remote-hosts/reboot'],
+    programs: ssh,
+  },
+  {
     name: 'ssh-upgrade',
     level: 'all',
     minutes: 7,

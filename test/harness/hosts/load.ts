@@ -113,15 +113,17 @@ export class WriteLoad extends Load {
 export class HttpLoad extends Load {
   readonly #peer: Peer;
   readonly #url: string;
+  readonly #timeoutMs: number;
 
-  constructor(peer: Peer, url: string) {
+  constructor(peer: Peer, url: string, timeoutMs = 10_000) {
     super();
     this.#peer = peer;
     this.#url = url;
+    this.#timeoutMs = timeoutMs;
   }
 
   protected async once(): Promise<void> {
-    const answer = await this.#peer.http(this.#url, 10_000);
+    const answer = await this.#peer.http(this.#url, this.#timeoutMs);
     if (!answer.startsWith('200 ')) throw new Error(`${this.#url}: ${answer}`);
   }
 }

@@ -97,7 +97,8 @@ test('a budget that forbids an eviction stops the run, and the node is uncordone
 test('all hosts reboot in turn, and a Service with two replicas has no long gap', async () => {
   await using outside = await Agent.on(lab.hosts.outside);
   await eventually(async () => expect(await outside.http(url, 2_000)).toMatch(/^200 /));
-  await using client = new HttpLoad(outside, url).start();
+  // A connection to a pod that has just ended gets no answer. A long wait for it would hide that the Service works.
+  await using client = new HttpLoad(outside, url, 1_000).start();
   await eventually(() => client.answeredMs.length > 0);
   await reboot(0);
   const endMs = performance.now();

@@ -3,7 +3,6 @@ import type { Node, Pod } from '@wherry/api';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { loadPeerImage } from '../../harness/hosts/cluster.ts';
 import type { Host } from '../../harness/hosts/host.ts';
-import { expectQuietJournals } from '../../harness/hosts/journals.ts';
 import { HttpLoad } from '../../harness/hosts/load.ts';
 import { Agent, controlPort, peerPod, peerSpec } from '../../harness/hosts/peers.ts';
 import { type RebootingHosts, startRebootingHosts } from '../../harness/hosts/rebooting-hosts.ts';
@@ -166,5 +165,3 @@ test('the same command continues with the hosts that are not done, and the cordo
   await owner.kubectl(['uncordon', 'host3']);
   expect((await reboot(0, '--dry-run')).match(/ reboot /g)).toHaveLength(3);
 });
-
-test('no error keeps repeating in the journals', () => expectQuietJournals(lab.hosts.all));

@@ -211,6 +211,22 @@ const stories: readonly Suite[] = [
     programs: [...ssh, 'openssl'],
   },
   {
+    name: 'ssh-reboot',
+    level: 'all',
+    minutes: 9,
+    files: 'test/hosts/ssh/reboot.test.ts',
+    covers: ['apps/wherry/src/life-cycle/remote-hosts', 'apps/kubelet/src/shutdown'],
+    programs: ssh,
+  },
+  {
+    name: 'ssh-reboot-one-host',
+    level: 'all',
+    minutes: 2,
+    files: 'test/hosts/ssh/reboot-one-host.test.ts',
+    covers: ['apps/wherry/src/life-cycle/remote-hosts/reboot'],
+    programs: ssh,
+  },
+  {
     name: 'ssh-upgrade',
     level: 'all',
     minutes: 7,

@@ -19,6 +19,12 @@ test.for([90, 45, 6])('a certificate for %i days is renewed after two thirds of 
   expect(plan({ stored, nowMs: wakeAtMs })).toMatchObject({ next: 'a.test', served: stored });
 });
 
+test('the status has both ends of a certificate, from which `wherry why` takes its lifetime', () => {
+  expect(plan({ stored: [certificate('a.test')] }).status.certificates).toEqual([
+    { name: 'a.test', notBefore: '1970-01-01T00:00:00Z', notAfter: '1970-04-01T00:00:00Z' },
+  ]);
+});
+
 test('a name that keeps failing is tried four times in the first hour, and daily in the end', () => {
   const minutes = [];
   let { status } = plan();

@@ -58,7 +58,11 @@ export function planCertificates(situation: Situation): Plan {
   const orders: { name: string; atMs: number }[] = [];
   for (const name of names.slice(0, maxReported)) {
     const current = bestCertificate(situation, (one) => one.name === name);
-    const known = { name, notAfter: current && formatTime(current.notAfterMs) };
+    const known = {
+      name,
+      notBefore: current && formatTime(current.notBeforeMs),
+      notAfter: current && formatTime(current.notAfterMs),
+    };
     const error = findObstacle(name, settings, orders.length);
     const renewAtMs = current?.server === settings.server ? renewalTimeMs(current) : 0;
     if (error !== undefined) certificates.push({ ...known, error });

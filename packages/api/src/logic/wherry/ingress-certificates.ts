@@ -1,4 +1,4 @@
-/** The rules and records of ACME certificates, which their controller, `wherry addon` and `wherry why` share. */
+/** The rules and records of the certificates of Ingresses, which controllers, `wherry addon` and `wherry why` share. */
 import type { ConfigMap } from '../../types/core/config.ts';
 import type { Ingress } from '../../types/networking.ts';
 
@@ -49,6 +49,8 @@ export interface AcmeStatus {
 export interface CertificateStatus {
   /** A host, or a wildcard such as `*.example.com`. */
   readonly name: string;
+  /** Start of the certificate that is served. Older versions of the add-on do not record it. */
+  readonly notBefore?: string | undefined;
   /** End of the certificate that is served. Undefined before the first one. */
   readonly notAfter?: string | undefined;
   /** Number of orders since the certificate became due. Undefined while no order is needed. */
@@ -63,6 +65,22 @@ export interface AcmeRecord {
   readonly status: AcmeStatus | undefined;
   /** An error that stops all orders, such as a damaged Secret. */
   readonly problem: string | undefined;
+}
+
+export interface Validity {
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+}
+
+const maxWarningMs = 28 * 86_400_000;
+
+/**
+ * Returns the time from which the end of a certificate is reported: for the last seventh of its lifetime, and for at
+ * most 28 days. The usual renewals come earlier. The add-on and cert-manager renew when a third is left, and common
+ * settings of cert-manager's `renewBefore` are 15 of 90 days, and 30 days of a year.
+ */
+export function expiryWarningTimeMs({ notBeforeMs, notAfterMs }: Validity): number {
+  return notAfterMs - Math.min((notAfterMs - notBeforeMs) / 7, maxWarningMs);
 }
 
 /** @throws {Error} if the ConfigMap `ingress-certificates` has invalid JSON */

@@ -27,6 +27,7 @@ import { checkProgress } from './progress.ts';
 import { withReplacement } from './repairs/old-pods.ts';
 import { throughManagers } from './repairs/through-managers.ts';
 import type { Snapshot } from './snapshot.ts';
+import { foldUpcoming, groupUpcoming, markAsWorking } from './upcoming-faults.ts';
 
 /** Findings are listed in this order, which begins with the causes that affect the most objects. */
 const checks = [
@@ -55,7 +56,7 @@ const checks = [
 
 /** The result of an examination. Each list has one entry for each cause and workload. */
 export interface Report {
-  /** Causes of things that are broken. */
+  /** Causes of things that are broken, and then of things that will break unless somebody acts. */
   readonly findings: readonly Finding[];
   /** Things that are risky, or that may be intended. */
   readonly notes: readonly Finding[];
@@ -84,20 +85,18 @@ export function examine(snapshot: Snapshot): Report {
   const effects = new Effects(view, symptoms);
   const collect = (level: Fault['level'], explained: readonly ObjectRef[]): Finding[] => {
     const keys = new Set(explained.map(keyOf));
-    return findingsOf(
-      view,
-      faults.filter((one) => one.level === level && !keys.has(keyOf(one.object))),
-      effects,
-    );
+    const chosen = faults.filter((one) => one.level === level && !keys.has(keyOf(one.object)));
+    return findingsOf(view, groupByWorkload(view, chosen), effects);
   };
-  const findings = collect(undefined, []);
-  const broken = findings.flatMap(({ affected }) => affected.filter(({ isIndirect }) => !isIndirect));
+  const { current, upcoming } = foldUpcoming(collect(undefined, []), faults);
+  const findings = [...current, ...findingsOf(view, groupUpcoming(upcoming), effects).map(markAsWorking)];
+  const broken = current.flatMap(({ affected }) => affected.filter(({ isIndirect }) => !isIndirect));
   const notes = collect(
     'note',
     broken.filter(({ because }) => because === undefined),
   );
   // A note that has the repair of a finding would only repeat it.
-  const repairs = new Set(findings.map(({ repair }) => repair));
+  const repairs = new Set(current.map(({ repair }) => repair));
   return { findings, notes: notes.filter(({ repair }) => !repairs.has(repair)), notReady: collect('notReady', broken) };
 }
 
@@ -122,18 +121,22 @@ export function findingsInNamespace(findings: readonly Finding[], name: string):
   return findings.filter(({ affected }) => affected.some(isInside));
 }
 
-function findingsOf(view: ClusterView, all: readonly Fault[], effects: Effects): Finding[] {
-  const groups = Map.groupBy(all, (fault) => {
+function groupByWorkload(view: ClusterView, faults: readonly Fault[]): Fault[][] {
+  const groups = Map.groupBy(faults, (fault) => {
     const object = view.find(fault.object);
     return `${fault.reason} ${object ? view.groupOf(object) : keyOf(fault.object)} ${fault.part}`;
   });
-  return effects.findRoots([...groups.values()]).map(({ faults, first, affected }) => {
+  return [...groups.values()];
+}
+
+function findingsOf(view: ClusterView, groups: readonly (readonly Fault[])[], effects: Effects): Finding[] {
+  return effects.findRoots(groups).map(({ faults, first, affected }) => {
     const { reason, cause, confidence } = first;
     const object = view.find(first.object);
     const evidence = [
       ...first.evidence,
       ...(object?.kind === 'Pod' ? describeLastUpdate(view, object as Pod) : []),
-      ...(first.level === 'note' ? [] : effects.describeWays(affected)),
+      ...(first.level === 'note' || first.level === 'upcoming' ? [] : effects.describeWays(affected)),
     ];
     const broken = faults.flatMap((fault) => view.find(fault.object) ?? []);
     const repair = throughManagers(view, withReplacement(view, broken, first.repair), object);

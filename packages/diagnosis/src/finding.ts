@@ -11,7 +11,7 @@ export interface ObjectRef {
 export interface AffectedObject extends ObjectRef {
   /** The next object on the way to the fault. Objects that have the fault themselves have none. */
   readonly because?: ObjectRef | undefined;
-  /** Set if the object only needs a broken one, and may look healthy itself. */
+  /** Set if the object may look healthy: it only needs a broken one, or will fail later. */
   readonly isIndirect?: true;
 }
 
@@ -55,8 +55,15 @@ export interface Fault extends Explanation {
   readonly mayBeSymptom?: boolean;
   /** The object that is missing or incomplete, and that an operator may have to write. */
   readonly lacks?: ObjectRef;
-  /** The list of the report for a fault that is no finding. */
-  readonly level?: 'note' | 'notReady' | undefined;
+  /**
+   * Set if the object is not broken. `note` and `notReady` are lists of the report. An `upcoming` fault is a finding
+   * about an object that works now, and will fail unless somebody acts.
+   */
+  readonly level?: 'note' | 'notReady' | 'upcoming' | undefined;
+  /** The object whose end causes an upcoming fault, and that an operator may have to renew. */
+  readonly expires?: ObjectRef;
+  /** The object that should prevent an upcoming fault. If a finding affects that object, the fault becomes its evidence. */
+  readonly preventedBy?: ObjectRef | undefined;
   /** Objects that only this fault of the object affects. */
   readonly affects?: readonly ObjectRef[];
 }

@@ -7,6 +7,7 @@ import { isServiceDown } from './extensions/called-services.ts';
 import { findController, followController } from './extensions/controllers.ts';
 import { checkCustomResources } from './extensions/custom-resources.ts';
 import { refOf, symptomOf, type Fault, type ObjectRef, type Observation, type Symptom } from './finding.ts';
+import { writersOf } from './graph/custom-references.ts';
 import { describeInference, symptomAlong, type Dependency } from './graph/dependency.ts';
 import { graphOf } from './graph/graph.ts';
 import { isCustom, serverKinds } from './kinds.ts';
@@ -29,6 +30,7 @@ export function followDependencies(view: ClusterView, observed: readonly Observa
 function followFault(view: ClusterView, fault: Fault): Observation[] {
   const object = view.find(fault.object);
   if (fault.lacks) return followWriter(view, fault, fault.lacks);
+  if (fault.expires) return [withRenewer(view, fault, fault.expires)];
   if (object?.kind === 'Pod' && fault.confidence) return followServers(view, fault, object as Pod);
   if (object?.kind !== 'Service') return [fault];
   // The workload gets a fault of its own if it is a controller.
@@ -64,6 +66,19 @@ function followWriter(view: ClusterView, fault: Fault, lacks: ObjectRef): Observ
       repair: adviceCommands(writer, advice),
     },
   ];
+}
+
+/** An operator also renews the objects that it writes, as cert-manager does for a Certificate. */
+function withRenewer(view: ClusterView, fault: Fault, expires: ObjectRef): Fault {
+  const [edge] = writersOf(view, expires);
+  const writer = edge && view.find(edge.to);
+  if (writer === undefined) return fault;
+  return {
+    ...fault,
+    preventedBy: refOf(writer),
+    cause: `${fault.cause} ${titleOf(writer)} should renew it.`,
+    repair: adviceCommands(writer, `Find out why ${titleOf(writer)} has not renewed the ${expires.kind}`),
+  };
 }
 
 /** A program that fails for no clear reason may lack its server. Only its log confirms that. */

@@ -145,6 +145,7 @@ type OwnReason =
   // Ingress and Gateway API
   | 'NoIngressController'
   | 'InvalidCertificate'
+  | 'CertificateExpiresSoon'
   | 'CertificateFailed'
   | 'CertificatesNotOrdered'
   | 'HttpsNotSetUp'

@@ -18,6 +18,8 @@ const host = 'shop.example.com';
 const ip = '192.0.2.1';
 const past = '2020-01-01T00:00:00Z';
 const future = '2100-01-01T00:00:00Z';
+const dayMs = 86_400_000;
+const inDays = (days: number): Date => new Date(Date.now() + days * dayMs);
 const orderer = 'deployment/ingress-certificates';
 const acmeFlags = '--acme-server=https://127.0.0.1:1/directory --timeout=0';
 
@@ -103,6 +105,32 @@ test.for([
   await expectHealthy();
 });
 
+test('a Secret near its end is a finding, until it is replaced', async () => {
+  const { cert, key } = await createCa(host, { now: inDays(-85), days: 90 });
+  const stringData = { 'tls.crt': cert, 'tls.key': key };
+  await commands.apply('shop', [object('v1', 'Secret', 'tls', { type: 'kubernetes.io/tls', stringData })]);
+  await serve('shop', { tls: [{ secretName: 'tls', hosts: [host] }] });
+  const next = await createCa(host, { days: 6 });
+  writeFileSync(join(commands.folderOf('shop'), 'FILE'), `${next.cert}\n${next.key}`);
+  const repair = await expectOnly('findings', 'CertificateExpiresSoon', `${host} in the Secret shop/tls expires at`);
+  await runRepair(commands, repair, {});
+  await expectHealthy();
+});
+
+test('the whole cluster is checked for the certificates of 100 Ingresses', async () => {
+  const { cert, key } = await createCa('*.example.com', { now: inDays(-85), days: 90 });
+  const stringData = { 'tls.crt': cert, 'tls.key': key };
+  const sites = Array.from({ length: 100 }, (_, index) => `site-${index}`).flatMap((name) => [
+    object('v1', 'Secret', name, { type: 'kubernetes.io/tls', stringData }),
+    object('networking.k8s.io/v1', 'Ingress', name, {
+      spec: { rules: [{ host: `${name}.example.com` }], tls: [{ secretName: name }] },
+    }),
+  ]);
+  await commands.apply('shop', sites);
+  const { findings } = await commands.report('shop', ['-A']);
+  expect(findings.filter(({ reason }) => reason === 'CertificateExpiresSoon')).toHaveLength(100);
+});
+
 test('a name that resolves elsewhere or not at all is only a note', async () => {
   lookupFails('ENOTFOUND');
   expect(await expectOnly('notes', 'HostNotResolved', host)).toContain(ip);
@@ -149,7 +177,19 @@ test('HTTPS that is not set up is a note, and its repair starts an order', async
   expect(await doctor()).toMatchObject([{ ok: true, found: '1 of 1 issued' }]);
 });
 
-test('a failed order is a finding, except while the old certificate is valid', async () => {
+test('the repair of an overdue renewal asks for a new order', async () => {
+  await enableAcme();
+  await setOrder({ notBefore: inDays(-85).toISOString(), notAfter: inDays(5).toISOString() });
+  const repair = await expectOnly('findings', 'CertificatesNotOrdered', 'The renewal is overdue');
+  const settings = () => run('get configmap/ingress-certificates -n kube-system -o jsonpath={.data.settings}');
+  const before = await settings();
+  await run(`${lastLine(repair)} --timeout=0`);
+  expect(await settings()).not.toBe(before);
+  await setOrder({ notBefore: inDays(0).toISOString(), notAfter: inDays(90).toISOString() });
+  await expectHealthy();
+});
+
+test('a failed order is a finding, except while the old certificate is far from its end', async () => {
   await enableAcme();
   await setOrder({ error: 'refused', notAfter: future });
   await expectOnly('notes', 'CertificateFailed', 'is not renewed');
@@ -217,6 +257,8 @@ test('the user of a namespace learns of a failure from events, until the certifi
   await expectOnly('findings', 'CertificateFailed', 'refused');
   await report('Warning', 'CertificateFailed', describeFailedOrder({ ...order, notAfter: future }));
   await expectOnly('notes', 'CertificateFailed', `expires at ${future}`);
+  await report('Warning', 'CertificateFailed', describeFailedOrder({ ...order, notAfter: inDays(5).toISOString() }));
+  await expectOnly('findings', 'CertificateFailed', 'certificate for *.example.com expires at');
   await report('Normal', 'CertificateIssued', `The certificate for ${order.name} is valid until ${future}`);
   await expectHealthy();
 });

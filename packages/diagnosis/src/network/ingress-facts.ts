@@ -3,6 +3,7 @@ import {
   type AcmeRecord,
   acmeHostsOf,
   acmeRecordOf,
+  expiryWarningTimeMs,
   hostsOf,
   ingressCertificates,
 } from '@wherry/api/ingress-certificates';
@@ -32,7 +33,8 @@ interface Source extends IngressProbes {
   readonly isThorough?: boolean | undefined;
 }
 
-const maxSecrets = 30;
+/** Each Secret is one request, so that no private key is read that the Ingresses do not use. */
+const maxSecrets = 500;
 const maxLookups = 30;
 
 /** Reads the details about the certificates and hosts of Ingresses. */
@@ -59,6 +61,11 @@ export function publishedAddressesOf({ status }: Ingress): string[] {
 
 export function secretNamesOf({ spec }: Ingress): string[] {
   return [...new Set(spec.tls?.flatMap(({ secretName }) => secretName || []))];
+}
+
+/** Whether a certificate should have been renewed by now. */
+export function isNearEnd(nowMs: number, { notBefore, notAfter }: { notBefore: string; notAfter: string }): boolean {
+  return nowMs >= expiryWarningTimeMs({ notBeforeMs: Date.parse(notBefore), notAfterMs: Date.parse(notAfter) });
 }
 
 async function readCertificates(

@@ -2,6 +2,7 @@ import type { Event, Ingress } from '@wherry/api';
 import {
   acmeHostsOf,
   certificateNameFor,
+  type CertificateStatus,
   coversHost,
   describeFailedOrder,
   ingressCertificates,
@@ -11,12 +12,15 @@ import { type ClusterView, eventTimeMs } from '../cluster-view.ts';
 import { type Fault, faultOf } from '../finding.ts';
 import { kubectl, note } from '../repairs/commands.ts';
 import { sentence, titleOf } from '../wording.ts';
+import { isNearEnd } from './ingress-facts.ts';
 import { addressFaultOf } from './ingress-hosts.ts';
 
 const { name: deploymentName, namespace: systemNamespace, annotation, failedReason } = ingressCertificates;
 const enable = 'wherry addon enable ingress';
 /** The time in which the pod that orders certificates should start. */
 const startMs = 120_000;
+/** Events, and the records of older versions of the add-on, have only the end of a certificate. */
+const assumedLifetimeMs = 90 * 86_400_000;
 
 interface Site {
   readonly view: ClusterView;
@@ -49,27 +53,40 @@ function* checkStatus(site: Site): Iterable<Fault> {
   const { view, ingress, host } = site;
   const { settings, status } = view.snapshot.ingresses?.acme ?? {};
   const name = certificateNameFor(host, settings ?? {});
-  const order = status?.certificates.find((one) => one.name === name) ?? { name };
+  const order: CertificateStatus = status?.certificates.find((one) => one.name === name) ?? { name };
   const obstacle = findObstacle(view);
   const failure = describeFailedOrder(order);
   if (obstacle !== undefined) {
     const { why, repair } = obstacle;
     yield faultOf(ingress, {
-      ...describeLack(site, order.notAfter, why),
+      ...describeLack(site, order, why),
       reason: 'CertificatesNotOrdered',
       evidence: [],
       repair,
     });
   } else if (failure !== undefined) {
-    yield failedOrder(site, order.notAfter, [
+    yield failedOrder(site, order, [
       `The add-on reports: ${sentence(failure)}`,
       ...(order.retryAt === undefined ? [] : [`The next attempt is at ${order.retryAt}.`]),
       ...(settings?.dns?.domains.includes(name) ? [] : httpChallengeEvidence(site)),
     ]);
-  } else if (!isValid(view, order.notAfter)) {
+  } else if (isOverdue(view, order)) {
+    yield faultOf(ingress, {
+      ...describeLack(site, order, 'the add-on has not finished the order'),
+      reason: 'CertificatesNotOrdered',
+      evidence: ['The renewal is overdue, and the add-on reports no error.'],
+      repair: `${note('Repeat the order at once:')}\n${enable}`,
+    });
+  } else if (order.notAfter === undefined) {
     const cause = `${titleOf(ingress)} waits for the certificate for ${name}, which the add-on ingress orders.`;
     yield faultOf(ingress, { level: 'notReady', reason: 'NotReadyYet', part: name, cause, evidence: [], repair: '' });
   }
+}
+
+function isOverdue(view: ClusterView, { notBefore, notAfter }: CertificateStatus): boolean {
+  if (notAfter === undefined) return false;
+  // Without the lifetime, a normal renewal may still be to come.
+  return notBefore === undefined ? !isValid(view, notAfter) : isNearEnd(view.snapshot.nowMs, { notBefore, notAfter });
 }
 
 /** Returns the reason why no certificate at all is ordered. */
@@ -96,14 +113,14 @@ function findObstacle(view: ClusterView): { why: string; repair: string } | unde
 /** Users of one namespace cannot read the status of orders, but only the events of their Ingresses. */
 function* checkEvents(site: Site): Iterable<Fault> {
   const { view, ingress, host } = site;
-  const isAboutHost = ({ message = '' }: Event): boolean =>
-    coversHost(/certificate for ([^\s:]+)/.exec(message)?.[1] ?? '', host);
+  const nameIn = ({ message = '' }: Event): string => /certificate for ([^\s:]+)/.exec(message)?.[1] ?? '';
+  const isAboutHost = (event: Event): boolean => coversHost(nameIn(event), host);
   const failure = view.lastEvent(ingress, failedReason, isAboutHost);
   if (failure === undefined) return;
   const issued = view.snapshot.ingresses?.issued ?? [];
   if (issued.some((event) => isAboutHost(event) && eventTimeMs(event) >= eventTimeMs(failure))) return;
   const notAfter = /^the certificate for \S+ is valid until (\S+),/.exec(failure.message ?? '')?.[1];
-  yield failedOrder(site, notAfter, [`Event: ${failure.message}`, ...addressEvidence(site)]);
+  yield failedOrder(site, { name: nameIn(failure), notAfter }, [`Event: ${failure.message}`, ...addressEvidence(site)]);
 }
 
 function* checkWithoutAcme({ view, ingress, host }: Site): Iterable<Fault> {
@@ -123,9 +140,9 @@ function* checkWithoutAcme({ view, ingress, host }: Site): Iterable<Fault> {
   });
 }
 
-function failedOrder(site: Site, notAfter: string | undefined, evidence: readonly string[]): Fault {
+function failedOrder(site: Site, order: CertificateStatus, evidence: readonly string[]): Fault {
   return faultOf(site.ingress, {
-    ...describeLack(site, notAfter, 'the order failed'),
+    ...describeLack(site, order, 'the order failed'),
     reason: 'CertificateFailed',
     part: site.host,
     evidence: [...evidence, `An Ingress that needs no certificate can have the annotation ${annotation}=false.`],
@@ -133,17 +150,22 @@ function failedOrder(site: Site, notAfter: string | undefined, evidence: readonl
   });
 }
 
-/** A site works until its certificate expires, so a missing renewal is only a note. */
+/** A site works until its certificate expires, so a missing renewal is only a note until the end is near. */
 function describeLack(
   { view, ingress, host }: Site,
-  notAfter: string | undefined,
+  { name, notBefore, notAfter }: CertificateStatus,
   why: string,
 ): Pick<Fault, 'level' | 'cause'> {
   const because = `because ${sentence(why)}`;
   if (notAfter === undefined) return { cause: `${titleOf(ingress)} has no certificate for ${host}, ${because}` };
   const subject = `The certificate of ${titleOf(ingress)} for ${host}`;
   if (!isValid(view, notAfter)) return { cause: `${subject} expired at ${notAfter}, ${because}` };
-  return { level: 'note', cause: `${subject} expires at ${notAfter} and is not renewed, ${because}` };
+  const end = `expires at ${notAfter} and is not renewed, ${because}`;
+  const start = notBefore ?? new Date(Date.parse(notAfter) - assumedLifetimeMs).toISOString();
+  if (!isNearEnd(view.snapshot.nowMs, { notBefore: start, notAfter }))
+    return { level: 'note', cause: `${subject} ${end}` };
+  // The cause names no Ingress, so that those with one wildcard share a finding.
+  return { level: 'upcoming', cause: `The ACME certificate for ${name} ${end}` };
 }
 
 function httpChallengeEvidence(site: Site): string[] {

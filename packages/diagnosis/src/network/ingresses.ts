@@ -12,13 +12,14 @@ import {
 import { listNames, namesOf, similarName, suggestion, titleOf } from '../wording.ts';
 import { checkDuplicateRules, checkHostAddresses, checkHostConflicts } from './ingress-hosts.ts';
 import { checkOrders } from './ingress-orders.ts';
-import { checkSecretContents } from './ingress-secrets.ts';
+import { checkExpiringSecrets, checkSecretContents } from './ingress-secrets.ts';
 
 /** A controller for certificates may create the Secret, and a controller without a class may claim the Ingress. */
 const setUpMs = 120_000;
 
 export function* checkIngresses(view: ClusterView): Iterable<Observation> {
   yield* checkDuplicateRules(view);
+  yield* checkExpiringSecrets(view);
   for (const ingress of view.list('Ingress')) {
     const { defaultBackend, rules = [] } = ingress.spec;
     if (defaultBackend !== undefined) yield* checkBackend(view, ingress, defaultBackend, '/spec/defaultBackend');

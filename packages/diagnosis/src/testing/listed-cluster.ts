@@ -2,9 +2,10 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { examine, findingsInNamespace, readSnapshot, type Get, type Report, type Snapshot } from '../index.ts';
 import { apiGroupOf, isCustom, paths } from '../kinds.ts';
+import type { IngressProbes } from '../network/ingress-facts.ts';
 import type { Kind } from '../snapshot.ts';
 
-interface Options {
+interface Options extends Pick<IngressProbes, 'parseCertificate'> {
   /** Errors for the lists of resources, by their plural. */
   readonly errors?: Readonly<Record<string, { code: number; message?: string }>>;
   /** Logs by the name of the pod. */
@@ -61,7 +62,8 @@ export async function examineShop(
 ): Promise<Report & { snapshot: Snapshot }> {
   const get = serve([make('Namespace', '/shop'), ...objects], options);
   const nowMs = Date.parse(created) + (options.ageMs ?? 3_600_000);
-  const snapshot = await readSnapshot(get, { namespace: 'shop', nowMs, isThorough: true });
+  const { parseCertificate } = options;
+  const snapshot = await readSnapshot(get, { namespace: 'shop', nowMs, isThorough: true, parseCertificate });
   const { findings, notes, notReady } = examine(snapshot);
   return {
     snapshot,

@@ -11,6 +11,7 @@ const repairTests: Record<Reason, string> = {
   ...testedIn('../every-workload.test.ts', podFaults),
   ...testedIn('faults.test.ts', faults),
   InvalidCertificate: '../ingresses.slow.test.ts',
+  CertificateExpiresSoon: '../ingresses.slow.test.ts',
   CertificateFailed: '../ingresses.slow.test.ts',
   CertificatesNotOrdered: '../ingresses.slow.test.ts',
   HttpsNotSetUp: '../ingresses.slow.test.ts',

@@ -128,6 +128,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Objects wait longer than ten seconds for the controller {{ $labels.name }}.
+      # The time of the warning depends on the lifetime of the certificate, and is the same as in "wherry why".
+      - alert: IngressCertificateExpires
+        expr: |
+          max by (secret_namespace, secret_name) (
+            wherry_ingress_certificate_expiration_timestamp_seconds and wherry_ingress_certificate_warning_timestamp_seconds <= time()
+          )
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate in the Secret {{ $labels.secret_namespace }}/{{ $labels.secret_name }} is valid only until {{ $value | humanizeTimestamp }}. Run "wherry why -A".
       - alert: PodsNotScheduled
         expr: sum by (queue) (scheduler_pending_pods{job="kube-scheduler", queue!="gated"}) > 0
         for: 15m

@@ -249,7 +249,11 @@ export const clusterSuites: readonly Suite[] = [
     level: 'all',
     minutes: 2,
     files: 'test/cluster/monitoring/*.test.ts',
-    covers: ['{apps/kubelet,packages/daemon}/src/metrics', 'apps/kubelet/src/{stats,runtime/docker/settings}'],
+    covers: [
+      '{apps/kubelet,packages/daemon}/src/metrics',
+      'apps/controller-manager/src/ingress-certificates',
+      'apps/kubelet/src/{stats,runtime/docker/settings}',
+    ],
     ...oneHost,
     programs: ['prometheus', 'helm', 'rsyslogd:rsyslog'],
   },

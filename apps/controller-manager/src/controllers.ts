@@ -20,6 +20,7 @@ import { endpointsController } from './endpoints/controller.ts';
 import { ephemeralVolumeController } from './ephemeral-volume/controller.ts';
 import { garbageCollector } from './garbage-collector/controller.ts';
 import { horizontalPodAutoscalerController } from './horizontal-pod-autoscaler/controller.ts';
+import { ingressCertificateMetricsController } from './ingress-certificates/controller.ts';
 import { jobController } from './job/controller.ts';
 import { localPathProvisioner } from './local-path/controller.ts';
 import { namespaceController } from './namespace/controller.ts';
@@ -94,6 +95,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
     ),
     endpointsController(options.concurrentEndpointSyncs),
     serviceCidrController(),
+    ingressCertificateMetricsController(),
     replicaSetController(options.concurrentReplicasetSyncs),
     replicationControllerController(options.concurrentRcSyncs),
     deploymentController(options.concurrentDeploymentSyncs),
@@ -146,6 +148,7 @@ const names = [
   'endpointslice-mirroring-controller',
   'endpoints-controller',
   'service-cidr-controller',
+  'ingress-certificate-metrics-controller',
   'replicaset-controller',
   'replicationcontroller-controller',
   'deployment-controller',

@@ -1,4 +1,5 @@
 import { configMaps, pods, secrets, type Resource } from '@wherry/api';
+import { createCa } from '@wherry/pki';
 import { expect, test } from 'vitest';
 import { reductionOf } from './cached-form.ts';
 
@@ -19,4 +20,16 @@ test('objects that controllers read or update are cached whole', () => {
   expect(reduced(configMaps, 'cluster-info')).toHaveProperty('data');
   expect(reduced(configMaps, 'kube-root-ca.crt')).toHaveProperty('data');
   expect(reduced(pods, 'a')).toHaveProperty('metadata.annotations');
+});
+
+test('a TLS Secret is reduced to the times of its certificate, if it has a valid one', async () => {
+  const metadata = { name: 'tls' };
+  const { cert, key } = await createCa('shop.test', { now: new Date('2026-01-01'), days: 1 });
+  const reduce = (chain: string) => {
+    const secret = { metadata, data: { 'tls.crt': btoa(chain), 'tls.key': btoa(key) } };
+    return reductionOf(secrets)(secret);
+  };
+  const validity = { notBeforeMs: expect.any(Number), notAfterMs: Date.parse('2026-01-02') };
+  expect(reduce(cert)).toEqual({ metadata, validity });
+  expect(reduce('text')).toEqual({ metadata });
 });

@@ -247,7 +247,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'monitoring',
     level: 'all',
-    minutes: 2,
+    minutes: 3,
     files: 'test/cluster/monitoring/*.test.ts',
     covers: [
       '{apps/kubelet,packages/daemon}/src/metrics',

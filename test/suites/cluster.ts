@@ -247,9 +247,13 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'monitoring',
     level: 'all',
-    minutes: 2,
+    minutes: 3,
     files: 'test/cluster/monitoring/*.test.ts',
-    covers: ['{apps/kubelet,packages/daemon}/src/metrics', 'apps/kubelet/src/{stats,runtime/docker/settings}'],
+    covers: [
+      '{apps/kubelet,packages/daemon}/src/metrics',
+      'apps/controller-manager/src/ingress-certificates',
+      'apps/kubelet/src/{stats,runtime/docker/settings}',
+    ],
     ...oneHost,
     programs: ['prometheus', 'helm', 'rsyslogd:rsyslog'],
   },

@@ -1,6 +1,6 @@
 import type { Secret } from '@wherry/api';
 import { examine } from './diagnose.ts';
-import { keyOf, type Finding, type ObjectRef } from './finding.ts';
+import { type AffectedObject, keyOf, type Finding, type ObjectRef } from './finding.ts';
 import { groupByCause, mergeFindings } from './merge-findings.ts';
 import { hiderOf } from './messages/read-entries.ts';
 import { type ReadOptions, readSnapshot } from './read-snapshot.ts';
@@ -10,7 +10,7 @@ import { type Get, Lister } from './reading/lister.ts';
 export interface Summary {
   /** The workloads, nodes or other objects that have the problem. They stay the same when pods are replaced. */
   readonly subjects: readonly ObjectRef[];
-  readonly affected: readonly ObjectRef[];
+  readonly affected: readonly AffectedObject[];
   readonly cause: string;
   /** Missing if it would contain the value of a Secret. */
   readonly repair: string | undefined;

@@ -25,7 +25,8 @@ test('a test message arrives, and a healthy cluster calls only the heartbeat', a
 test('a crashing application is one message without its log, except in an excluded namespace', async () => {
   await lab.owner.kubectl(['create', 'namespace', 'sandbox']);
   const crash = {
-    command: ['sh', '-c', 'echo a line of the log; exit 3'],
+    command: ['sh', '-c'],
+    args: ['echo a line of the log; exit 3'],
     terminationMessagePolicy: 'FallbackToLogsOnError',
   };
   await lab.deploy('experiment', 1, crash, 'sandbox');

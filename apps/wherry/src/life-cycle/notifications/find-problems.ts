@@ -82,7 +82,8 @@ export function clusterProblems(status: ClusterStatus, summaries: readonly Summa
     ofHosts.push({ subjects: ['the number of problems'], cause, remedy: 'wherry why -A' });
   }
   // A crash seems to end when the node of its pod is lost.
-  const affected = new Set(summaries.flatMap((one) => [...one.subjects, ...one.affected]).map(titleOf));
+  const broken = summaries.flatMap((one) => [...one.subjects, ...one.affected.filter(({ isIndirect }) => !isIndirect)]);
+  const affected = new Set(broken.map(titleOf));
   return { problems: [...joinEqualSubjects(ofHosts), ...ofWorkloads], isHidden: (subject) => affected.has(subject) };
 }
 

@@ -15,7 +15,7 @@ import { withPlainErrors } from '../../checks/host-checks.ts';
 import { Progress } from '../../host/progress.ts';
 import { applyPlan, preparePlan } from '../../life-cycle/remote-hosts/apply.ts';
 import { changedNames } from '../../life-cycle/remote-hosts/host-settings.ts';
-import { hasRegistryLogins, type HostsFile, parseHostsFile } from '../../life-cycle/remote-hosts/hosts-file.ts';
+import { credentialsIn, type HostsFile, parseHostsFile } from '../../life-cycle/remote-hosts/hosts-file.ts';
 import type { Plan } from '../../life-cycle/remote-hosts/plan.ts';
 import { prepareReboot, type Reboot } from '../../life-cycle/remote-hosts/reboot/prepare-reboot.ts';
 import { rebootHosts } from '../../life-cycle/remote-hosts/reboot/reboot-hosts.ts';
@@ -174,7 +174,8 @@ async function readSharedFlags({
     throw new UsageError('the file and the password cannot both come from standard input');
   checkTimeout('--drain-timeout', flags['drain-timeout']);
   const file = parseHostsFile(await readInput(flags.filename, io), resolve(io.cwd, flags.filename));
-  if (flags.filename !== '-' && hasRegistryLogins(file)) warnIfReadable(resolve(io.cwd, flags.filename));
+  const secrets = credentialsIn(file);
+  if (flags.filename !== '-' && secrets !== undefined) warnIfReadable(resolve(io.cwd, flags.filename), secrets);
   const sudoPassword = await sudoPasswordFrom(io, flags['sudo-password-stdin']);
   return { file, access: { sshConfig: flags['ssh-config'] || undefined, sudoPassword } };
 }
@@ -183,10 +184,10 @@ function checkTimeout(flag: string, timeoutMs: number): void {
   if (timeoutMs < 1_000 || timeoutMs > maxWaitMs) throw new UsageError(`${flag} must be between 1s and 24h`);
 }
 
-function warnIfReadable(path: string): void {
+function warnIfReadable(path: string, secrets: string): void {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (process.platform === 'win32' || !stats?.isFile() || (stats.mode & 0o044) === 0) return;
-  new Progress().warn(`${path} contains logins for registries, and other users can read it; change its mode to 600`);
+  new Progress().warn(`${path} contains ${secrets}, and other users can read it; change its mode to 600`);
 }
 
 function printPlan({ hosts }: Plan, out: (text: string) => void): void {

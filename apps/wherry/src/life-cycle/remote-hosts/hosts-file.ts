@@ -59,9 +59,11 @@ export function parseHostsFile(text: string, path: string): HostsFile {
   };
 }
 
-export function hasRegistryLogins({ hosts }: HostsFile): boolean {
+/** Names the credentials that a file contains, if it has any. */
+export function credentialsIn({ hosts }: HostsFile): string | undefined {
   const configs = hosts.flatMap(({ registries }) => [...decodeRegistries(registries).configs.values()]);
-  return configs.some(({ login }) => login !== undefined);
+  if (configs.some(({ login }) => login !== undefined)) return 'logins for registries';
+  return hosts.some(({ notifications }) => notifications !== undefined) ? 'URLs for notifications' : undefined;
 }
 
 function entryProblems({ ssh = '', role = '', nodeIP, nodeRegistration }: HostListEntry): string[] {

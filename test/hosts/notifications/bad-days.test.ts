@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { join } from 'node:path';
-import { readKeyPair, renew, writeKeyPair } from '@wherry/pki';
+import { issue, readKeyPair, writeKeyPair } from '@wherry/pki';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { peerSpec } from '../../harness/hosts/peers.ts';
 import { ok, run } from '../../harness/run.ts';
@@ -38,16 +38,14 @@ test('with a receiver that hangs, redirects or answers 429, backups and renewals
   const [host] = lab.hosts;
   const pki = host.virtual.pathOf('/etc/wherry/pki');
   const backups = host.virtual.pathOf('/var/lib/wherry/backups');
-  const old = await renew(
-    (await readKeyPair(pki, 'apiserver'))!.cert,
-    (await readKeyPair(pki, 'ca'))!,
-    new Date(Date.now() - 300 * 86_400_000),
-  );
-  await writeKeyPair(pki, 'apiserver', old);
+  const commonName = 'front-proxy-client';
+  const now = new Date(Date.now() - 300 * 86_400_000);
+  const old = await issue((await readKeyPair(pki, 'front-proxy-ca'))!, { commonName, usages: ['client'], now });
+  await writeKeyPair(pki, commonName, old);
   for (const name of readdirSync(backups)) rmSync(join(backups, name));
   await host.maintainOften();
   await eventually(() => {
-    expect(readFileSync(join(pki, 'apiserver.crt'), 'utf8')).not.toBe(old.cert);
+    expect(readFileSync(join(pki, `${commonName}.crt`), 'utf8')).not.toBe(old.cert);
     expect(readdirSync(backups).join()).toContain('.backup');
   }, longWaitMs);
 

@@ -234,7 +234,7 @@ const stories: readonly Suite[] = [
     covers: [...overSsh, 'apps/wherry/src/life-cycle/upgrade'],
     programs: [...ssh, `released-${lastRelease}`],
   },
-  ...Object.entries({ faults: 10, 'bad-days': 10, 'planned-work': 10 }).map(
+  ...Object.entries({ faults: 13, 'bad-days': 11, 'planned-work': 10 }).map(
     ([name, minutes]): Suite => ({
       name: `notifications-${name}`,
       level: 'all',

@@ -70,11 +70,11 @@ test('a full disk of a control plane is one message', async () => {
   const filler = lab.hosts[2].virtual.pathOf('/var/lib/filler');
   const { bavail, bsize } = statfsSync(lab.hosts[2].folder);
   await ok('fallocate', [`--length=${bavail * bsize}`, filler]);
-  const [message] = await lab.take(1);
-  expect(message).toMatch(/^1 new problem\nNode host3 takes no new pods, because it has the condition DiskPressure/);
   // The blocks that are reserved for root go too.
   for (let size = 2 ** 30; size >= 4_096; size /= 2) await run('fallocate', [`--length=${size}`, `${filler}-${size}`]);
   await expect(lab.owner.ssh('host3', 'sudo wherry backup --scheduled')).rejects.toThrow();
+  const [message] = await lab.take(1);
+  expect(message).toMatch(/^1 new problem\nNode host3 takes no new pods, because it has the condition DiskPressure/);
   await ok('sh', ['-c', 'rm "$0"*', filler]);
   expect(await lab.take(1)).toEqual(['all clear\nNo problem is left with Node host3.']);
   await lab.expectQuiet();
@@ -85,10 +85,11 @@ test('1,000 failing pods are few and short messages', async () => {
   const items = Array.from({ length: podCount }, (_, index) => {
     return { apiVersion: 'v1', kind: 'Pod', metadata: { name: `pod-${index}` }, spec };
   });
-  await lab.apply({ delay: '1m' });
+  await lab.apply({ excludedNamespaces: ['default'] });
   await lab.owner.kubectl(['create', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  await lab.apply({});
   const [message] = await lab.take(1);
-  expect(message).toMatch(/^1 new problem\n.*No node can run .* The same applies to .* more/);
+  expect(message).toMatch(/^1 new problem\n.*No node can run .* The same applies to .* and 994 more/);
   expect(message!.length).toBeLessThan(2_000);
   await lab.owner.kubectl(['delete', '--raw=/api/v1/namespaces/default/pods']);
   expect(await lab.take(1)).toEqual([expect.stringMatching(/^all clear\nNo problem is left with Pod default\/pod-/)]);

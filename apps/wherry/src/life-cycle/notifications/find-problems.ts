@@ -4,15 +4,13 @@ import { formatRef, type ObjectRef, type Summary } from '@wherry/diagnosis';
 import { notificationsCheck } from '../../checks/cluster/check-notifications.ts';
 import type { ClusterStatus } from '../../checks/cluster/cluster-status.ts';
 import type { Finding } from '../../host/finding.ts';
-import { maxEntries, type Observation, type Problem } from './ledger.ts';
+import { maxEntries, maxSubjects, type Observation, type Problem } from './ledger.ts';
 
 export type Sightings = Omit<Observation, 'isPlanned'>;
 
 export const clusterSubject = 'the cluster';
 /** A warning of these checks names an end that is near. Other warnings can be the owner's choice. */
 const expiryChecks = ['certificates', 'authorities'];
-/** A cause with many subjects must leave room for others in the ledger. */
-const maxSubjects = 20;
 const maxRepairLength = 500;
 
 /**
@@ -77,7 +75,7 @@ export function clusterProblems(status: ClusterStatus, summaries: readonly Summa
     })),
   ];
   const ofWorkloads = found.filter(({ isOfWorkload }) => isOfWorkload);
-  if (ofWorkloads.flatMap(({ subjects }) => subjects).length > maxEntries) {
+  if (ofWorkloads.flatMap(({ subjects }) => subjects.slice(0, maxSubjects)).length > maxEntries) {
     const cause = `The cluster has ${ofWorkloads.length} problems, so further ones get no message.`;
     ofHosts.push({ subjects: ['the number of problems'], cause, remedy: 'wherry why -A' });
   }
@@ -100,7 +98,7 @@ function toProblem({ subjects, cause, repair }: Summary): Problem {
   const isShort = repair !== undefined && repair.length <= maxRepairLength;
   const namespaces = new Set(subjects.map((ref) => ref.namespace));
   return {
-    subjects: subjects.map(titleOf).toSorted().slice(0, maxSubjects),
+    subjects: subjects.map(titleOf),
     cause: namespace !== undefined && namespaces.size === 1 ? `Namespace ${namespace}: ${cause}` : cause,
     remedy: isShort ? `${repair}\n${details}` : details,
     isOfWorkload: kind !== 'Node',

@@ -104,6 +104,12 @@ test('the ledger is bounded, and always has room for hosts', () => {
   expect(messages.slice(1)).toEqual(['15 problem host']);
 });
 
+test('a cause that spreads to ever more pods is one message', () => {
+  const pods = (count: number) => Array.from({ length: count }, (_, index) => `pod-${count - index}`);
+  const { messages } = simulate(60, (minute) => ({ problems: [{ ...ofApp(''), subjects: pods(100 + minute * 10) }] }));
+  expect(messages).toHaveLength(1);
+});
+
 test('a clock that was set back delays no reminder by more than a day', () => {
   const { ledger } = simulate(10, () => ({ problems: [ofHost('a')] }));
   const observation = { problems: [ofHost('a')], isHidden: () => false, isPlanned: false };

@@ -49,6 +49,8 @@ export interface Notice {
 
 export const emptyLedger: Ledger = { checkedAtMs: 0, plannedAtMs: 0, entries: [], cleared: [], messageTimesMs: [] };
 export const maxEntries = 500;
+/** A cause with many subjects leaves room for others, and gets no new message while it spreads. */
+export const maxSubjects = 20;
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
 /** A host that stays in an upgrade or a reboot for longer has a problem. */
@@ -77,10 +79,13 @@ export function observe(ledger: Ledger, observation: Observation, timing: Timing
     const goneSinceMs = isGone ? Math.min(entry.goneSinceMs ?? nowMs, nowMs) : undefined;
     entries.set(subject, { ...entry, goneSinceMs, sentAtMs: Math.min(sentAtMs, nowMs) });
   }
-  for (const { subjects, isOfWorkload = false } of problems)
-    for (const subject of subjects)
-      if (!entries.has(subject) && (entries.size < maxEntries || !isOfWorkload))
-        entries.set(subject, { subject, isOfWorkload, sinceMs: nowMs });
+  for (const { subjects, isOfWorkload = false } of problems) {
+    const added = subjects.filter((subject) => !entries.has(subject));
+    const known = subjects.length - added.length;
+    const room = isOfWorkload ? Math.min(maxSubjects - known, maxEntries - entries.size) : added.length;
+    for (const subject of added.slice(0, Math.max(0, room)))
+      entries.set(subject, { subject, isOfWorkload, sinceMs: nowMs });
+  }
   const isRecent = (atMs: number): boolean => atMs <= nowMs && nowMs - atMs < dayMs;
   return {
     checkedAtMs: nowMs,

@@ -30,7 +30,7 @@ test('with a receiver that hangs, redirects or answers 429, backups and renewals
     answer(response);
   }).listen(8091, lab.address);
   await once(receiver, 'listening');
-  onTestFinished(() => void receiver.close().closeAllConnections());
+  onTestFinished(() => receiver.close().closeAllConnections());
   await lab.apply({ url: `http://${lab.address}:8091/hook`, format: 'slack' });
   await lab.deploy('shop', 1, { image: 'missing' });
   await expectStatus(/no message was delivered since .*: the receiver did not answer within 10 s/);

@@ -51,7 +51,10 @@ beforeAll(async () => {
     cwd: folder,
     enter: hosts.outside.enter,
     environment: { ...environment, KUBECONFIG, HOME: hosts.folder, CURL_CA_BUNDLE: authority.rootFile },
-    type: (text) => withTestAddresses(text).replace('https://ntfy.sh/', ntfy.urlOf('')).replace('--acme-email', `${authority.flags.join(' ')} --acme-email`),
+    type: (text) =>
+      withTestAddresses(text)
+        .replace('https://ntfy.sh/', ntfy.urlOf(''))
+        .replace('--acme-email', `${authority.flags.join(' ')} --acme-email`),
   };
 });
 beforeEach(({ skip, onTestFailed }) => {

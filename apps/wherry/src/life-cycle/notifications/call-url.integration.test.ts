@@ -10,7 +10,7 @@ const minuteMs = 60_000;
 async function serve(listener: RequestListener): Promise<string> {
   const server = createServer(listener).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   return `http://:token@127.0.0.1:${(server.address() as AddressInfo).port}/private-topic`;
 }
 

@@ -3,7 +3,7 @@ import { existsSync, globSync, lstatSync, mkdirSync, readdirSync, readFileSync, 
 import { join } from 'node:path';
 import { flushFolder, runProgram, writeFileAtomicallySync } from '@wherry/basics';
 import { deployFilePath, programPath } from '@wherry/bundle/program-path';
-import { checkIntervalMs, hasNotifications } from '../../host/files/notification-files.ts';
+import { checkEnvironment, checkIntervalMs, hasNotifications } from '../../host/files/notification-files.ts';
 import type { Damage } from '../../host/files/record-file.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { formatLogLine } from '../../host/processes/log-line.ts';
@@ -156,17 +156,21 @@ function maintenanceTimers(
 
 function maintenanceUnits(paths: ClusterPaths): TimedUnits {
   const command = [process.execPath, programPath('maintain-if-due'), ...homeArgs(paths)];
-  return timedUnits(paths, 'maintenance', { command });
+  return timedUnits(paths, 'maintenance', { command, environment: {} });
 }
 
 /** The checks have units of their own, so that neither a long backup nor a silent receiver delays the other. */
 function notificationUnits(paths: ClusterPaths): TimedUnits {
   const command = wherryCommandLine(paths, 'notifications', 'check');
-  return timedUnits(paths, 'notifications', { command, intervalMs: checkIntervalMs(paths) });
+  return timedUnits(paths, 'notifications', {
+    command,
+    environment: checkEnvironment(paths),
+    intervalMs: checkIntervalMs(paths),
+  });
 }
 
-function timedUnits(paths: ClusterPaths, name: string, given: Pick<UnitFacts, 'command' | 'intervalMs'>): TimedUnits {
-  const facts = { home: paths.home, environment: {}, ...given };
+function timedUnits(paths: ClusterPaths, name: string, given: Omit<UnitFacts, 'home'>): TimedUnits {
+  const facts = { home: paths.home, ...given };
   const unit = (kind: 'service' | 'timer'): Unit => ({
     name: unitName(paths, name).replace(/service$/, kind),
     text: renderUnit(readFileSync(join(deployFilePath('systemd'), `${name}.${kind}`), 'utf8'), facts),

@@ -50,6 +50,11 @@ export function checkIntervalMs(paths: ClusterPaths): number {
   return timingOf(readNotificationSettings(paths).settings ?? {}).intervalMs;
 }
 
+/** Most of the time of a check goes into loading its code. */
+export function checkEnvironment(paths: ClusterPaths): Record<string, string> {
+  return { NODE_COMPILE_CACHE: join(paths.run, 'compile-cache') };
+}
+
 /** This file is in memory, so the checks work with a full disk, and do not wear an SD card. */
 export function currentRecordPath(paths: ClusterPaths): string {
   return join(paths.run, 'notification-record.json');

@@ -1,11 +1,13 @@
 import { once } from 'node:events';
-import * as http from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import * as https from 'node:https';
 import { getCACertificates } from 'node:tls';
 import { trustAnchors } from '@wherry/basics';
 import type { CallFailure } from '../../host/files/notification-files.ts';
 import type { Post } from './messages.ts';
 
+// An import would also load undici, which takes longer than a request.
+const http = process.getBuiltinModule('node:http');
 const defaultTimeoutMs = 10_000;
 const maxPauseMs = 30 * 60_000;
 
@@ -48,13 +50,13 @@ export function isPaused(failure: CallFailure | undefined, nowMs: number): boole
   return pauseMs > 0 && pauseMs <= maxPauseMs;
 }
 
-async function send(url: URL, post: Post | undefined, signal: AbortSignal): Promise<http.IncomingMessage> {
+async function send(url: URL, post: Post | undefined, signal: AbortSignal): Promise<IncomingMessage> {
   const options = { method: post ? 'POST' : 'GET', headers: { 'user-agent': 'wherry', ...post?.headers }, signal };
   const request =
     url.protocol === 'http:' ? http.request(url, options) : https.request(url, { ...options, ...trust() });
   // `once` reports the errors before the response. Later ones do not matter.
   request.on('error', () => undefined).end(post?.body);
-  const [response] = (await once(request, 'response')) as [http.IncomingMessage];
+  const [response] = (await once(request, 'response')) as [IncomingMessage];
   request.destroy();
   return response;
 }

@@ -1,10 +1,10 @@
 import { pause, runProgram } from '@wherry/basics';
-import { checkIntervalMs, hasNotifications } from '../../host/files/notification-files.ts';
+import { checkEnvironment, checkIntervalMs, hasNotifications } from '../../host/files/notification-files.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { wherryCommandLine } from '../../host/processes/processes.ts';
 
-/** The pause before the first check, and while notifications are off. */
-const idlePauseMs = 30_000;
+/** New settings apply after this time. It is also the shortest interval. */
+const pauseMs = 10_000;
 const runTimeoutMs = 300_000;
 
 /** Runs `wherry notifications check` regularly, like systemd's timer on other hosts. Never rejects. */
@@ -15,18 +15,18 @@ export async function keepNotifying(
   system = { pause, runProgram },
 ): Promise<void> {
   const [program = '', ...args] = wherryCommandLine(paths, 'notifications', 'check');
-  await system.pause(idlePauseMs, signal);
-  while (!signal.aborted) {
-    let pauseMs = idlePauseMs;
+  const env = checkEnvironment(paths);
+  let checkedAtMs = Number.NEGATIVE_INFINITY;
+  for (;;) {
+    await system.pause(pauseMs, signal);
+    if (signal.aborted) return;
     try {
-      if (hasNotifications(paths)) {
-        pauseMs = checkIntervalMs(paths);
-        const output = await system.runProgram(program, args, { timeoutMs: runTimeoutMs, signal });
-        for (const line of output.split('\n').filter(Boolean)) log(line);
-      }
+      if (!hasNotifications(paths) || Math.abs(Date.now() - checkedAtMs) < checkIntervalMs(paths)) continue;
+      const output = await system.runProgram(program, args, { timeoutMs: runTimeoutMs, signal, env });
+      for (const line of output.split('\n').filter(Boolean)) log(line);
     } catch (error) {
       if (!signal.aborted) log(`the check for notifications failed: ${(error as Error).message}`);
     }
-    await system.pause(pauseMs, signal);
+    checkedAtMs = Date.now();
   }
 }

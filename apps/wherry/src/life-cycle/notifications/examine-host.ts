@@ -1,9 +1,10 @@
 import { type Node, nodes } from '@wherry/api';
 import { parseCertificate } from '@wherry/api-commands/ingress-probes';
 import { readerOf } from '@wherry/api-commands/open-reader';
+import { ConcurrencyLimit } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import type { Io } from '@wherry/command-line';
-import { summarizeCluster } from '@wherry/diagnosis';
+import { type Get, summarizeCluster } from '@wherry/diagnosis';
 import { type ClusterStatus, clusterStatus } from '../../checks/cluster/cluster-status.ts';
 import { type NotificationSettings, timingOf } from '../../config/notification-settings.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
@@ -17,6 +18,8 @@ import { type Observation, observe, type Problem } from './ledger.ts';
 import { SharedLedger } from './shared-ledger.ts';
 
 const requestTimeoutMs = 20_000;
+/** Nobody waits for a check, and each further connection costs a TLS handshake on both sides. */
+const parallelRequests = 2;
 
 export interface CheckContext {
   readonly paths: ClusterPaths;
@@ -71,7 +74,9 @@ async function examineCluster(
   if (!shared.isTurnOf(node, readyNodes, timing, nowMs)) return undefined;
   const reader = await readerOf(client, requestTimeoutMs, io);
   const { excludedNamespaces = [] } = settings;
-  const summaries = await summarizeCluster(reader.get, { nowMs: reader.nowMs, parseCertificate, excludedNamespaces });
+  const limit = new ConcurrencyLimit(parallelRequests);
+  const get: Get = (path, accept) => limit.run(() => reader.get(path, accept));
+  const summaries = await summarizeCluster(get, { nowMs: reader.nowMs, parseCertificate, excludedNamespaces });
   const sightings = clusterProblems(status, summaries, node);
   shared.ledger = observe(shared.ledger, { ...sightings, isPlanned }, timing, nowMs);
   return (await shared.save(node)) ? { shared, problems: sightings.problems } : undefined;

@@ -52,6 +52,13 @@ test('a lost control plane is one problem', () => {
   expect([isHidden('Deployment shop/web'), isHidden('Deployment shop/other')]).toEqual([true, false]);
 });
 
+test('a stopped scheduler is not reported again as a missing leader', () => {
+  const leaders = ['scheduler', 'controller-manager'].map((name) => ({ name, expired: true }));
+  const status = statusWith({ leaders, services: [{ name: 'scheduler', problem: 'stopped' }] });
+  expect(subjectsOf(hostProblems(status, 'a', false))).toEqual(['scheduler on a']);
+  expect(subjectsOf(clusterProblems(status, [], 'a'))).toEqual(['controller-manager']);
+});
+
 test('an outage or a full disk hides the other problems of a host', () => {
   const parts = { backups: [{ problem: 'no space' }] };
   const outage = hostProblems(statusWith(parts, 'the store has no majority.\nStart the others.'), 'a', false);

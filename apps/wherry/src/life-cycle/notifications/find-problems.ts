@@ -62,7 +62,8 @@ export function clusterProblems(status: ClusterStatus, summaries: readonly Summa
       remedy: statusRemedy(name),
     })),
     ...(status.leaders.items ?? [])
-      .filter(({ expired }) => expired)
+      // This host reports its own daemon, which is then the cause.
+      .filter(({ name, expired }) => expired && !status.services.items?.some((one) => one.name === name && one.problem))
       .map(({ name }) => ({
         subjects: [name],
         cause: `No ${name} is the leader.`,

@@ -3,6 +3,9 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { join } from 'node:path';
+import { pods } from '@wherry/api';
+import { ConcurrencyLimit } from '@wherry/basics';
+import { loadKubeconfig, RestClient } from '@wherry/client';
 import { issue, readKeyPair, writeKeyPair } from '@wherry/pki';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { peerSpec } from '../../harness/hosts/peers.ts';
@@ -82,16 +85,16 @@ test('a full disk of a control plane is one message', async () => {
 
 test('1,000 failing pods are few and short messages', async () => {
   const spec = { ...peerSpec(), nodeSelector: { disk: 'missing' } };
-  const items = Array.from({ length: podCount }, (_, index) => {
-    return { apiVersion: 'v1', kind: 'Pod', metadata: { name: `pod-${index}` }, spec };
-  });
   await lab.apply({ excludedNamespaces: ['default'] });
-  await lab.owner.kubectl(['create', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  await using client = new RestClient(loadKubeconfig({ path: lab.owner.file('admin.kubeconfig') }).config);
+  const limit = new ConcurrencyLimit(10);
+  const create = (name: string) => client.resource(pods).create({ metadata: { name, namespace: 'default' }, spec });
+  await Promise.all(Array.from({ length: podCount }, (_, index) => limit.run(() => create(`pod-${index}`))));
   await lab.apply({});
   const [message] = await lab.take(1);
   expect(message).toMatch(/^1 new problem\n.*No node can run .* The same applies to .* and 994 more/);
   expect(message!.length).toBeLessThan(2_000);
-  await lab.owner.kubectl(['delete', '--raw=/api/v1/namespaces/default/pods']);
+  await client.request({ method: 'DELETE', path: '/api/v1/namespaces/default/pods', timeoutMs: longWaitMs });
   expect(await lab.take(1)).toEqual([expect.stringMatching(/^all clear\nNo problem is left with Pod default\/pod-/)]);
   await lab.expectQuiet();
 });

@@ -1,4 +1,5 @@
 import { type Node, nodes } from '@wherry/api';
+import { getCondition } from '@wherry/api/pod-logic';
 import { parseCertificate } from '@wherry/api-commands/ingress-probes';
 import { readerOf } from '@wherry/api-commands/open-reader';
 import { ConcurrencyLimit } from '@wherry/basics';
@@ -83,5 +84,5 @@ async function examineCluster(
 }
 
 function hasDiskPressure(node: Node | undefined): boolean {
-  return node?.status?.conditions?.some(({ type, status }) => type === 'DiskPressure' && status === 'True') === true;
+  return getCondition(node?.status?.conditions, 'DiskPressure')?.status === 'True';
 }

@@ -60,9 +60,11 @@ export function planReboot<Host extends HostFacts>(facts: RebootFacts<Host>, sel
   const decided = known.map((host) => ({ ...host, ...decide(host, facts, selection) }));
   // An unfinished node comes first, so that two are never cordoned at once. Pods of the others may also need it.
   const held = cluster.nodes.filter(isHeld).map(({ metadata }) => metadata.name);
-  const rank = ({ nodeName, action }: (typeof decided)[number]): number =>
-    (held.includes(nodeName) ? 0 : 2) + (action === 'finish' ? 0 : 1);
-  const hosts = decided.toSorted((a, b) => rank(a) - rank(b));
+  const heldFirst = (a: HostFacts, b: HostFacts): number =>
+    Number(held.includes(b.nodeName)) - Number(held.includes(a.nodeName));
+  const finishFirst = (a: Decision, b: Decision): number =>
+    Number(b.action === 'finish') - Number(a.action === 'finish');
+  const hosts = decided.toSorted((a, b) => heldFirst(a, b) || finishFirst(a, b));
   const rebooting = hosts.filter(({ action }) => action === 'reboot');
   const finishing = hosts.filter(({ action }) => action === 'finish').map(({ nodeName }) => nodeName);
   // The finished hosts are back before the first drain.

@@ -78,11 +78,24 @@ export interface TraceConnection {
   readonly to?: ConnectedPod | undefined;
   /** namespace/name of the Service that has the address. */
   readonly service?: string | undefined;
+  /** The name that the client has asked DNS for, such as `web`. Missing if the client had the address. */
+  readonly dnsName?: string | undefined;
+  /** Present if the simulated ingress controller has received the request. */
+  readonly ingress?: IngressRequest | undefined;
+  /** The place at which a connection has failed. After a failure at `dns`, the address is empty and the port is 0. */
+  readonly stoppedAt?: 'dns' | 'ingress' | 'service' | 'network' | 'pod' | undefined;
   readonly address: string;
   readonly port: number;
   readonly outcome: 'connected' | 'refused' | 'dropped';
   /** The cause of a failure, such as "the Service has no ready endpoint". */
   readonly reason?: string | undefined;
+}
+
+interface IngressRequest {
+  readonly host: string;
+  readonly path: string;
+  /** namespace/name of the Ingress whose rule matches. */
+  readonly name?: string | undefined;
 }
 
 interface ConnectedPod {

@@ -20,7 +20,7 @@ export const routes: readonly Route[] = [
   { path: '/kinds', title: 'All kinds', load: async () => (await import('./kinds/kind-list.ts')).KindList },
   { path: '/picture', title: 'Live picture', load: async () => (await import('./picture/index.ts')).Picture },
   { path: '/tour', title: 'How a pod is born', load: async () => (await import('./tour/index.ts')).Tour },
-  { path: '/exercises', title: 'Exercises', load: async () => (await import('./tour/index.ts')).Exercises },
+  { path: '/lessons', title: 'Lessons', load: async () => (await import('./lessons/view/lessons.ts')).Lessons },
   {
     path: '/objects/core/v1/events',
     title: 'Events',

@@ -8,7 +8,7 @@ export const openDialog = createStore<VNode | undefined>(undefined);
 
 const ways = [
   { view: '/tour', title: 'Take the tour', text: 'Follow a new pod through the cluster, message by message.' },
-  { view: '/exercises', title: 'Solve an exercise', text: 'Something is broken. Find it, and repair it.' },
+  { view: '/lessons', title: 'Take a lesson', text: 'Build an application step by step, or repair a broken one.' },
   {
     view: '/picture',
     title: 'Open the terminal',

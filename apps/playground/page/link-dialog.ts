@@ -1,20 +1,22 @@
 import { Dialog } from '@wherry/dashboard/page/ui/dialog.ts';
 import { useStore } from '@wherry/dashboard/page/state/store.ts';
-import { ExerciseRunner } from '@wherry/dashboard/page/tour/exercise-runner.ts';
-import { fillIn, loadExercises, parseExercise, type Exercise } from '@wherry/dashboard/page/tour/exercise.ts';
+import { plainTextOf, type Lesson } from '@wherry/dashboard/page/lessons/format/lesson.ts';
+import { formatOfLink, packLink, unpackLink } from '@wherry/dashboard/page/lessons/format/link.ts';
+import { isYamlExercise } from '@wherry/dashboard/page/lessons/format/yaml-exercise.ts';
+import { loadLessons, parseForeign, startForeign, type ForeignText } from '@wherry/dashboard/page/lessons/run/catalog.ts';
+import { LessonRunner } from '@wherry/dashboard/page/lessons/run/lesson-runner.ts';
+import { fillIn } from '@wherry/dashboard/page/lessons/run/set-up.ts';
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { cluster, phase, warn } from './cluster.ts';
-import { dashboardHost, sharedExerciseKey } from './dashboard-host.ts';
 import { ask } from './dialogs.ts';
-import { restorePreviousNamespace } from './exercise-namespace.ts';
-import { isExercise, packLink, unpackLink } from './link.ts';
+import { restorePreviousNamespace } from './lesson-namespace.ts';
 
-/** An exercise of the dashboard has no text. */
+/** Manifests have no lesson, and a lesson of the dashboard has no file. */
 interface Offer {
-  readonly text?: string;
-  readonly exercise?: Exercise;
+  readonly file?: ForeignText;
+  readonly lesson?: Lesson;
 }
 
 /** Shows the content of a link, and applies it if the user agrees. @returns the view to open */
@@ -30,50 +32,54 @@ export async function followLink(fragment: string): Promise<string> {
 }
 
 /** Shows a link that carries the text. @throws {Error} if no one could open it */
-export async function share(text: string): Promise<void> {
-  const url = new URL(location.pathname + (await packLink(text)), location.href);
+export async function share(text: string, isLesson: boolean): Promise<void> {
+  const url = new URL(location.pathname + (await packLink(text, isLesson ? 'markdown' : 'yaml')), location.href);
   await readOffer(url.hash);
   await ask((answer) => html`<${ShareDialog} url=${url.href} onClose=${answer} />`);
 }
 
 async function readOffer(fragment: string): Promise<Offer> {
-  if (!fragment.startsWith('#exercise=')) {
-    const text = await unpackLink(fragment);
-    return isExercise(text) ? { text, exercise: parseExercise('extra', text) } : { text };
+  const id = /^#(?:lesson|exercise)=(.*)/.exec(fragment)?.[1];
+  if (id === undefined) {
+    const file = { format: formatOfLink(fragment), text: await unpackLink(fragment) };
+    return file.format === 'markdown' || isYamlExercise(file.text) ? { file, lesson: parseForeign(file) } : { file };
   }
-  const all = await loadExercises(async (name) => (await fetch(`page/tour/exercises/${name}`)).text());
-  const exercise = all.find(({ id }) => fragment === `#exercise=${id}`);
-  if (exercise === undefined) throw new Error(`The exercises are called ${all.map(({ id }) => id).join(', ')}.`);
-  return { exercise };
+  const all = await loadLessons();
+  const lesson = all.find((one) => one.id === id);
+  if (lesson === undefined) throw new Error(`The lessons are called ${all.map((one) => one.id).join(', ')}.`);
+  return { lesson };
 }
 
-async function apply({ text, exercise }: Offer): Promise<string> {
-  if (exercise === undefined) {
-    // In the namespace of an exercise, the objects would be deleted with it.
+async function apply({ file, lesson }: Offer): Promise<string> {
+  if (lesson === undefined) {
+    // In the namespace of a lesson, the objects would be deleted with it.
     await restorePreviousNamespace();
-    await cluster.addFile('link.yaml', new TextEncoder().encode(text));
+    await cluster.addFile('link.yaml', new TextEncoder().encode(file?.text));
     await cluster.type('kubectl apply -f ~/link.yaml\r');
     return '/picture';
   }
-  const runner = await ExerciseRunner.create('default');
-  await runner.start(exercise);
-  if (text !== undefined) dashboardHost.storage.setItem(sharedExerciseKey, text);
-  return '/exercises';
+  const runner = await LessonRunner.create('default');
+  await (file === undefined ? runner.start(lesson) : startForeign(runner, file));
+  return '/lessons';
 }
 
-function OfferDialog({ text, exercise, answer }: Offer & { answer: (agrees: boolean) => void }): VNode {
+function OfferDialog({ file, lesson, answer }: Offer & { answer: (agrees: boolean) => void }): VNode {
   const isRunning = useStore(phase) === 'running';
-  const file = text !== undefined && html`<pre class="link-text" tabindex="0">${text}</pre>`;
+  const listing = file && html`<pre class="link-text" tabindex="0">${file.text}</pre>`;
   const actions = html`<button class="button" onClick=${() => answer(false)}>Cancel</button>
-    <button class="button button-primary" disabled=${!isRunning} onClick=${() => answer(true)}>${exercise ? 'Start' : 'Apply'}</button>`;
-  const task =
-    exercise &&
-    html`<p><b>${exercise.title}</b></p><p>${fillIn(exercise.task, 'exercise')}</p>
-      ${file && html`<details><summary>The whole file, with the solution</summary>${file}</details>`}`;
-  return html`<${Dialog} title=${`This link carries ${exercise ? 'an exercise' : 'manifests'}`} actions=${actions} onClose=${() => answer(false)}>
+    <button class="button button-primary" disabled=${!isRunning} onClick=${() => answer(true)}>${lesson ? 'Start' : 'Apply'}</button>`;
+  const summary =
+    lesson &&
+    html`<p><b>${lesson.title}</b></p><p>${firstParagraphOf(lesson)}</p>
+      ${listing && html`<details><summary>The whole file, with the solutions</summary>${listing}</details>`}`;
+  return html`<${Dialog} title=${`This link carries ${lesson ? 'a lesson' : 'manifests'}`} actions=${actions} onClose=${() => answer(false)}>
     <p class="muted">If you agree, its objects go into the cluster in this tab: a real control plane with simulated nodes.</p>
-    ${task ?? file}
+    ${summary ?? listing}
   <//>`;
+}
+
+function firstParagraphOf({ introduction, steps }: Lesson): string {
+  return fillIn(plainTextOf([...introduction, ...steps[0]!.text].slice(0, 1)), 'exercise');
 }
 
 function ShareDialog({ url, onClose }: { url: string; onClose: () => void }): VNode {

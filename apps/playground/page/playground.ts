@@ -1,4 +1,5 @@
 import { setHost } from '@wherry/dashboard/page/client/host.ts';
+import { isLink } from '@wherry/dashboard/page/lessons/format/link.ts';
 import { useStore } from '@wherry/dashboard/page/state/store.ts';
 import { restoreTheme } from '@wherry/dashboard/page/ui/theme.ts';
 import { Toasts } from '@wherry/dashboard/page/ui/toast.ts';
@@ -10,7 +11,6 @@ import { dashboardHost } from './dashboard-host.ts';
 import { confirmReset, openDialog, welcome } from './dialogs.ts';
 import { Divider } from './divider.ts';
 import { acceptDrops } from './files.ts';
-import { isLink } from './link.ts';
 import { focusTerminal, print, TerminalPane, terminalSize } from './terminal-pane.ts';
 
 const waitingTexts = {
@@ -22,7 +22,7 @@ const waitingTexts = {
 startCluster({
   print,
   edit: async (file, save) => (await import('./editor-dialog.ts')).edit(file, save),
-  share: async (text) => (await import('./link-dialog.ts')).share(text),
+  share: async (text, isLesson) => (await import('./link-dialog.ts')).share(text, isLesson),
 });
 setHost(dashboardHost);
 Object.assign(window, { dashboardHost });
@@ -60,9 +60,9 @@ async function offerWays(): Promise<void> {
 function connectFrame({ target }: Event): void {
   const frame = (target as HTMLIFrameElement).contentWindow!;
   acceptDrops(frame);
-  // The tour hides the terminal, and ends with a link to the exercises, which need it.
+  // The tour hides the terminal, and ends with a link to the lessons, which need it.
   frame.addEventListener('click', (event) => {
-    if ((event.target as Element).closest('a[href*="#/exercises"]')) terminalSize.set('normal');
+    if ((event.target as Element).closest('a[href*="#/lessons"]')) terminalSize.set('normal');
   });
 }
 

@@ -12,6 +12,8 @@ export const terminalSize = createStore<'hidden' | 'normal' | 'full'>('normal');
 const touchKeys = { Tab: '\t', Up: '\x1b[A', 'Ctrl-C': '\x03' };
 const maxInterruptMs = 2_000;
 const opened = Promise.withResolvers<PageTerminal['terminal']>();
+/** The button of a lesson that has given the focus to the terminal. */
+let lastRunButton: HTMLElement | undefined;
 
 export async function print(bytes: Uint8Array): Promise<void> {
   const terminal = await opened.promise;
@@ -29,7 +31,9 @@ export async function runInTerminal(command: string): Promise<void> {
   if (!isAtPrompt(terminal)) await interrupt(terminal);
   terminal.input(`${command}\r`);
   // The keyboard of a phone would cover the output.
-  if (!matchMedia('(pointer: coarse)').matches) focusTerminal();
+  if (matchMedia('(pointer: coarse)').matches) return;
+  lastRunButton = document.querySelector('iframe')?.contentDocument?.querySelector<HTMLElement>('button:focus') ?? undefined;
+  focusTerminal();
 }
 
 /** The terminal and its bar, which also holds the menus of the page. */
@@ -37,7 +41,13 @@ export function TerminalPane({ children }: { readonly children: ComponentChildre
   const bar = useRef<HTMLElement>(null);
   const size = useStore(terminalSize);
   const isRunning = useStore(phase) === 'running';
-  const leave = () => (bar.current!.lastElementChild as HTMLElement).focus();
+  const leave = (): void => {
+    // A learner goes on in the lesson.
+    const lesson = document.querySelector('iframe')?.contentDocument?.querySelector<HTMLElement>('.lesson');
+    if (!lesson || size === 'full') return (bar.current!.lastElementChild as HTMLElement).focus();
+    const target = lastRunButton?.isConnected ? lastRunButton : lesson.querySelector<HTMLElement>('.lesson-text');
+    target?.focus();
+  };
   const resizeButton = (to: typeof size, label: string, icon: string): VNode =>
     html`<button class="icon-button" title=${label} aria-label=${label} onClick=${() => terminalSize.set(to)}><${Icon} name=${icon} /></button>`;
   const enlargeButton =

@@ -11,6 +11,11 @@ const localCommands: readonly UngroupedEntry[] = [
     load: async () => (await import('./commands/launch/play-command.ts')).playCommand,
   },
   {
+    name: 'lesson',
+    summary: 'Open or verify a lesson in Markdown, on a simulated cluster with a simulated shell',
+    load: async () => (await import('./commands/launch/lesson-command.ts')).lessonCommand,
+  },
+  {
     name: 'up',
     summary: 'Start a cluster on this host',
     load: async () => (await import('./commands/set-up/up-command.ts')).upCommand,

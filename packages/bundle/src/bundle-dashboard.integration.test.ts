@@ -30,11 +30,12 @@ test('the bundle contains the style sheets of libraries, and loads nothing from 
   expect(style).not.toMatch(/@import|url\(["']?(https?:)?\/\//);
 });
 
-test('the bundle contains the exercises, and the sources to which the page links', async () => {
+test('the bundle contains the lessons, and the sources to which the page links', async () => {
   const { files } = await bundleDashboard();
   expect(Object.keys(files)).toEqual(
     expect.arrayContaining([
-      '/page/tour/exercises/index.yaml',
+      '/page/lessons/content/index.yaml',
+      '/page/lessons/content/exercises/crash.md',
       '/sources/apps/scheduler',
       '/sources/apps/apiserver/src/writes/create.ts',
     ]),

@@ -1,4 +1,5 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { globSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -51,18 +52,23 @@ async function buildPage(): Promise<BundledDashboard> {
   return { files: Object.fromEntries(compressed), metafile };
 }
 
-/** Reads the files that the page loads by their URL: its icon and the exercises. */
+/** Reads the files that the page loads by their URL: its icon and the lessons. */
 export async function readDataFiles(): Promise<(readonly [string, Buffer])[]> {
-  const exercises = (await readdir(join(page, 'tour/exercises'))).map((name) => `tour/exercises/${name}`);
-  const paths = ['icon.svg', ...exercises];
+  const lessons = globSync('lessons/content/**/*.{md,yaml}', { cwd: page }).map((path) => path.replaceAll('\\', '/'));
+  const paths = ['icon.svg', ...lessons.toSorted()];
   return Promise.all(paths.map(async (path) => [`/page/${path}`, await readFile(join(page, path))] as const));
 }
 
-/** Reads the source files to which the tour and the picture link. A link to a folder shows its README. */
+/** Reads the source files to which the tour, the picture and the lessons link. A link to a folder shows its README. */
 export async function readLinkedSources(): Promise<(readonly [string, Buffer])[]> {
   const modules = ['tour/steps.ts', 'picture/view/about.ts'];
   const texts = await Promise.all(modules.map((path) => readFile(join(page, path), 'utf8')));
-  const paths = [...texts.join('').matchAll(/\bsource: '(.+?)'/g)].map((match) => match[1] as string);
+  const lessons = (await readDataFiles()).map(([, contents]) => contents.toString());
+  const links = [
+    ...texts.join('').matchAll(/\bsource: '(.+?)'/g),
+    ...lessons.join('').matchAll(/\]\(\/((?:apps|packages)\/.+?)\)/g),
+  ];
+  const paths = [...new Set(links.map((match) => match[1] as string))];
   const read = (path: string) => readFile(join(checkoutRoot, path, path.endsWith('.ts') ? '' : 'README.md'));
   return Promise.all(paths.map(async (path) => [`/sources/${path}`, await read(path)] as const));
 }

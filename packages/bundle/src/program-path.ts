@@ -20,6 +20,7 @@ export function userFacingCommand(url: string = import.meta.url): string {
 /** Main files of the programs that are not an app of their own. */
 const mainFiles: Readonly<Record<string, string>> = {
   envtest: 'standalone/src/envtest/main.ts',
+  lesson: 'playground/lesson/main.ts',
   'maintain-if-due': 'wherry/src/maintain-if-due.ts',
   play: 'standalone/src/play/main.ts',
   supervise: 'wherry/src/supervise.ts',

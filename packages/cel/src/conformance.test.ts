@@ -130,7 +130,7 @@ function toValue(json: JsonValue): unknown {
   if (json.int64Value !== undefined) return BigInt(json.int64Value);
   if (json.uint64Value !== undefined) return new UnsignedInt(BigInt(json.uint64Value));
   if (json.doubleValue !== undefined) return Number(json.doubleValue);
-  if (json.bytesValue !== undefined) return Buffer.from(json.bytesValue, 'base64');
+  if (json.bytesValue !== undefined) return Uint8Array.from(Buffer.from(json.bytesValue, 'base64'));
   if (json.typeValue !== undefined) return new TypeValue(json.typeValue);
   if (json.listValue !== undefined) return (json.listValue.values ?? []).map(toValue);
   if (json.mapValue === undefined) return json.stringValue ?? json.boolValue ?? null;

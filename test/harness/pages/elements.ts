@@ -1,8 +1,7 @@
 // Reads Markdown with markdown-it, which also renders the site.
 import GithubSlugger from 'github-slugger';
-import MarkdownIt from 'markdown-it';
+import MarkdownIt, { type Token } from 'markdown-it';
 
-type Token = ReturnType<MarkdownIt['parse']>[number];
 
 /** A part of a page. Lists and quotes are replaced by their content. */
 export type Element = Fence | Prose;

@@ -13,11 +13,9 @@ export interface Host {
   /** The window whose address names the view, and the text before the path of a view in a link. */
   readonly window: Window;
   readonly linkPrefix: string;
-  /** The YAML of an exercise that came with a link. */
-  readonly extraExercise?: string | undefined;
   /** Plays the loss of a node on a copy of the cluster, in place of the dashboard's server. */
   rehearse?(node: string, signal: AbortSignal): Promise<RehearsalReport>;
-  /** The terminal beside the page. */
+  /** The simulated terminal beside the page. */
   readonly terminal?: {
     run(command: string): void;
     /** Makes a namespace the default of kubectl. Without a namespace, it restores the one before. */

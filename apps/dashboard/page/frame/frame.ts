@@ -27,7 +27,7 @@ export function Frame(): VNode {
         <${NamespaceNotice} />
         ${isReady ? html`<${CurrentView} />` : html`<${Loading} />`}
       </main>
-      ${path !== '/exercises' && html`<${RunningTask} />`}
+      ${path !== '/lessons' && html`<${RunningTask} />`}
     </div>
     <${Toasts} />
   </div>`;

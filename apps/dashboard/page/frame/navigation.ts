@@ -35,7 +35,7 @@ const groups: readonly { readonly title?: string; readonly entries: readonly Ent
     entries: [
       { title: 'Live picture', path: '/picture' },
       { title: 'How a pod is born', path: '/tour' },
-      { title: 'Exercises', path: '/exercises' },
+      { title: 'Lessons', path: '/lessons' },
     ],
   },
   {

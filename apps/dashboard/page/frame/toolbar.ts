@@ -15,14 +15,14 @@ import { TimeTravel } from './time-travel.ts';
 const themeLabels = { auto: 'Colours: as the system', light: 'Colours: light', dark: 'Colours: dark' } as const;
 const themeIcons = { auto: 'system', light: 'sun', dark: 'moon' } as const;
 /** A narrow window hides the navigation, and has these links in the toolbar. */
-const lessons = { '/picture': 'Picture', '/tour': 'Tour', '/exercises': 'Exercises' };
+const lessons = { '/picture': 'Picture', '/tour': 'Tour', '/lessons': 'Lessons' };
 
 /** The toolbar above all views. It contains the selected namespace and the selected time, which apply to all views. */
 export function Toolbar(): VNode {
   const current = useStore(theme);
   const { path } = useAddress();
   return html`<header class=${path in lessons ? 'toolbar toolbar-of-lesson' : 'toolbar'}>
-    <nav class="lesson-links" aria-label="Lessons">
+    <nav class="lesson-links" aria-label="Understand">
       ${Object.entries(lessons).map(
         ([to, title]) => html`<a href=${linkTo(to)} aria-current=${to === path ? 'page' : undefined}>${title}</a>`,
       )}

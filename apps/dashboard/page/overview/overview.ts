@@ -94,7 +94,7 @@ function Explanations(): VNode {
     <ul>
       <li><a href=${linkTo('/picture')}>Live picture</a><span class="muted">See the components talk to each other</span></li>
       <li><a href=${linkTo('/tour')}>How a pod is born</a><span class="muted">Follow one pod from the command to its start</span></li>
-      <li><a href=${linkTo('/exercises')}>Exercises</a><span class="muted">Break something, and repair it</span></li>
+      <li><a href=${linkTo('/lessons')}>Lessons</a><span class="muted">Take the course, or repair a broken app</span></li>
     </ul>
   </section>`;
 }

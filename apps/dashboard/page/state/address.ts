@@ -67,7 +67,8 @@ export function startNavigation(): void {
 function readAddress(): Address {
   const { pathname, search, hash } = host.window.location;
   const [, path = '/', query = ''] = /^#?(\/[^?]*)(.*)/.exec(host.linkPrefix ? hash : pathname + search) ?? [];
-  return { path, query: Object.fromEntries(new URLSearchParams(query)) };
+  // Links of earlier versions have another name for the lessons.
+  return { path: path === '/exercises' ? '/lessons' : path, query: Object.fromEntries(new URLSearchParams(query)) };
 }
 
 function formatAddress(path: string, query: Readonly<Record<string, string | undefined>>): string {

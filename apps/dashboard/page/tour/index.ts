@@ -1,2 +1,1 @@
-export { Exercises } from './exercises.ts';
 export { Tour } from './tour.ts';

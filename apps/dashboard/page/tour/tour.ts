@@ -141,7 +141,7 @@ function Around({ state, isConnected, onStart }: { state: State; isConnected: bo
         <p>No component gave another one an order. Each one watched the API server, saw what was missing, and did its part. That
           is why Kubernetes can lose any of them, and go on when it is back.</p>
         <p>The namespace of the tour and its objects are being removed.</p>
-        <div class="tour-buttons"><a href=${linkTo('/exercises')}>Try an exercise</a><button onClick=${onStart}>Again</button></div>` as VNode;
+        <div class="tour-buttons"><a href=${linkTo('/lessons')}>Take a lesson</a><button onClick=${onStart}>Again</button></div>` as VNode;
     case 'failed':
       return html`<h2>The tour cannot go on</h2><p class="picture-problem" role="alert">${state.message}</p>
         <div class="tour-buttons"><button class="primary" onClick=${onStart}>Try again</button></div>` as VNode;

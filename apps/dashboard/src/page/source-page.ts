@@ -15,6 +15,7 @@ const folders: readonly (readonly [prefix: string, folder: string])[] = [
   ['/packages/api/src/', 'packages/api/src/'],
   ['/packages/apimachinery/src/', 'packages/apimachinery/src/'],
   ['/packages/basics/src/', 'packages/basics/src/'],
+  ['/packages/cel/src/', 'packages/cel/src/'],
   ['/packages/client/src/', 'packages/client/src/'],
   ['/packages/diagnosis/src/', 'packages/diagnosis/src/'],
   ['/packages/network-policy/src/', 'packages/network-policy/src/'],

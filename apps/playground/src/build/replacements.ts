@@ -57,7 +57,6 @@ const replacements: Readonly<Record<string, Replacement>> = {
     absent: 'stripVTControlCharacters',
   },
   'node:v8': { './small-modules.ts': 'getHeapStatistics', absent: 'getHeapSpaceStatistics setFlagsFromString' },
-  'node:vm': { './small-modules.ts': 'createContext Script' },
   'node:worker_threads': { absent: 'Worker' },
   'node:zlib': {
     './zlib.ts': 'constants crc32 deflateRaw deflateRawSync inflateRawSync',

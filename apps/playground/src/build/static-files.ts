@@ -1,21 +1,10 @@
-import { once } from 'node:events';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { dirname, extname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { checkoutRoot } from './replacements.ts';
+import { serve, type Files } from './serve.ts';
 
-/** The contents of files by their relative paths. */
-export type Files = ReadonlyMap<string, string | Uint8Array>;
-
-const contentTypes: Readonly<Record<string, string>> = {
-  '.html': 'text/html',
-  '.js': 'text/javascript',
-  '.css': 'text/css',
-  '.svg': 'image/svg+xml',
-  '.webp': 'image/webp',
-};
+export type { Files };
 
 /** Runs `program` as the command scripts/NAME, which writes the result of `build` into a folder and serves it. */
 export async function runBuildCommand(program: Command, name: string, build: () => Promise<Files>): Promise<void> {
@@ -51,13 +40,3 @@ async function write(files: Files, folder: string, name: string): Promise<void> 
   }
 }
 
-/** @returns the port */
-async function serve(files: Files, port: number): Promise<number> {
-  const server = createServer(({ url = '/' }, response) => {
-    const path = url.replace(/\?.*/, '').replace(/\/$/, '/index.html').slice(1);
-    response.writeHead(files.has(path) ? 200 : 404, { 'content-type': contentTypes[extname(path)] ?? 'text/plain' });
-    response.end(files.get(path) ?? '404 page not found\n');
-  });
-  await once(server.listen(port, '127.0.0.1'), 'listening');
-  return (server.address() as AddressInfo).port;
-}

@@ -8,8 +8,6 @@ export const versions = { node: version, v8: version };
 export const cwd = (): string => '/root';
 export const uptime = (): number => performance.now() / 1000;
 export const emitWarning = (message: string): void => console.warn(message);
-/** A browser does not reveal CPU time, so the limits for it count all time. */
-export const threadCpuUsage = (): NodeJS.CpuUsage => ({ user: performance.now() * 1000, system: 0 });
 
 export function nextTick(callback: (...args: unknown[]) => void, ...args: unknown[]): void {
   queueMicrotask(() => callback(...args));

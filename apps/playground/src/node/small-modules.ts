@@ -24,12 +24,6 @@ export function promisify(run: (...args: unknown[]) => void): (...args: unknown[
     );
 }
 
-// node:vm, for the one script of CEL. A worker cannot interrupt it, but the page can end the worker.
-export const createContext = (): object => ({});
-export class Script {
-  runInContext = (context: { run(): unknown }): unknown => context.run();
-}
-
 // pino
 const ignore = (): void => undefined;
 export const stdSerializers = {};

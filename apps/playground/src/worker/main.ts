@@ -33,6 +33,7 @@ expose({
   },
   advanceClock: (durationMs) => cluster.clock.advance(durationMs),
   type: (keys) => terminal.type(keys),
+  runScript: (script) => terminal.runScript(script),
   resize: (columns, rows) => terminal.resize(columns, rows),
   addFile: (name, content) => writeFileSync(basename(name), content),
   enterNamespace,

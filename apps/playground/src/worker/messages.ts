@@ -10,6 +10,8 @@ export interface WorkerApi {
   advanceClock(durationMs: number): Promise<void>;
 
   type(keys: string): Promise<void>;
+  /** Runs a script beside the terminal, without input. It ends at its first failed command. */
+  runScript(script: string): Promise<ScriptResult>;
   resize(columns: number, rows: number): void;
   /** Writes a file into the home folder. */
   addFile(name: string, content: Uint8Array): void;
@@ -38,12 +40,18 @@ export interface PageApi {
   /** Shows an editor until the user closes it. */
   edit(file: EditedFile, save: SaveFile): Promise<void>;
   /** Shows a link that carries the text. */
-  share(text: string): Promise<void>;
+  share(text: string, isLesson: boolean): Promise<void>;
   /** Reports the time by which the cluster's clock is ahead. */
   setClock(aheadMs: number): void;
   warn(message: string): void;
   /** Reports that another tab has taken the cluster over. */
   moved(): void;
+}
+
+export interface ScriptResult {
+  readonly exitCode: number;
+  /** The end of its standard output and standard error. */
+  readonly output: string;
 }
 
 export interface EditedFile {

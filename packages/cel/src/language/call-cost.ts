@@ -1,3 +1,4 @@
+import { encodeUtf8 } from './bytes.ts';
 import type { Overload } from './environment.ts';
 import { mapEntries, isMapValue, valueSize } from './values.ts';
 import { uncountedCost } from './work-cost.ts';
@@ -184,7 +185,7 @@ function joinedSize([list, separator = '']: readonly unknown[]): number {
 
 /** The cost of reading a whole value. */
 function traversalCost(value: unknown): number {
-  if (typeof value === 'string') return Math.floor(Buffer.byteLength(value) * characterCost);
+  if (typeof value === 'string') return Math.floor(encodeUtf8(value).length * characterCost);
   if (value instanceof Uint8Array) return Math.floor(value.length * characterCost);
   if (Array.isArray(value)) return value.reduce<number>((sum, item) => sum + traversalCost(item), 0);
   if (isMapValue(value))

@@ -1,3 +1,4 @@
+import { concatBytes, encodeUtf8 } from './bytes.ts';
 import { CompilationError } from './errors.ts';
 import { UnsignedInt } from './values.ts';
 
@@ -96,10 +97,10 @@ function unquote(quoted: string, fail: (message: string) => never): string | Uin
   const width = rest.startsWith('"""') || rest.startsWith("'''") ? 3 : 1;
   const body = rest.slice(width, -width).replaceAll(/\r\n?/g, '\n');
   const isBytes = /b/i.test(prefix);
-  if (/r/i.test(prefix)) return isBytes ? Buffer.from(body) : body;
+  if (/r/i.test(prefix)) return isBytes ? encodeUtf8(body) : body;
   const pattern =
     /\\(?:x([0-9a-fA-F]{2})|X([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|([0-3][0-7]{2})|([^]))/g;
-  const parts: Buffer[] = [];
+  const parts: Uint8Array[] = [];
   let from = 0;
   let text = '';
   for (const found of body.matchAll(pattern)) {
@@ -112,10 +113,10 @@ function unquote(quoted: string, fail: (message: string) => never): string | Uin
     if (letter !== undefined)
       text += Object.hasOwn(escapes, letter) ? escapes[letter]! : fail(`unable to unescape string`);
     else if (isBytes && u === undefined && upperU === undefined) {
-      parts.push(Buffer.from(text), Buffer.from([code]));
+      parts.push(encodeUtf8(text), Uint8Array.of(code));
       text = '';
     } else text += code <= 0x10ffff ? String.fromCodePoint(code) : fail('unable to unescape string');
   }
   text += body.slice(from);
-  return isBytes ? Buffer.concat([...parts, Buffer.from(text)]) : text;
+  return isBytes ? concatBytes([...parts, encodeUtf8(text)]) : text;
 }

@@ -1,4 +1,5 @@
 import { checkCpuTime } from '../limits/cpu-limit.ts';
+import { toSortableText } from './bytes.ts';
 import type { CelType } from './types.ts';
 import { EvaluationError } from './errors.ts';
 
@@ -279,7 +280,7 @@ export function areValuesEqual(a: unknown, b: unknown): boolean {
   if (Array.isArray(a)) return Array.isArray(b) && areListsEqual(a, b);
   if (a instanceof Timestamp) return b instanceof Timestamp && a.nanos === b.nanos;
   if (a instanceof Duration) return b instanceof Duration && a.nanos === b.nanos;
-  if (a instanceof Uint8Array) return b instanceof Uint8Array && Buffer.compare(a, b) === 0;
+  if (a instanceof Uint8Array) return b instanceof Uint8Array && a.length === b.length && a.every((byte, at) => byte === b[at]);
   if (a instanceof TypeValue) return b instanceof TypeValue && a.name === b.name;
   if (a instanceof Optional) return b instanceof Optional && areOptionalsEqual(a, b);
   if (isMapValue(a)) return isMapValue(b) && areMapsEqual(a, b);
@@ -338,7 +339,7 @@ function ordered(value: unknown): number | bigint | string | undefined {
   if (typeof value === 'boolean') return Number(value);
   if (typeof value === 'string') return value;
   if (value instanceof Timestamp || value instanceof Duration) return value.nanos;
-  return value instanceof Uint8Array ? Buffer.from(value).toString('latin1') : undefined;
+  return value instanceof Uint8Array ? toSortableText(value) : undefined;
 }
 
 /**

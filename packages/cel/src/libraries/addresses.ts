@@ -9,7 +9,7 @@ import {
   unmapIp,
   type Cidr,
   type Ip,
-} from '@wherry/basics';
+} from '@wherry/basics/ip';
 import type { Environment } from '../language/environment.ts';
 
 class Address {

@@ -1,4 +1,5 @@
-import { parseDurationNanos } from '@wherry/basics';
+import { parseDurationNanos } from '@wherry/basics/duration';
+import { encodeUtf8 } from '../language/bytes.ts';
 import { interruptAfterCpuTime } from '../limits/cpu-limit.ts';
 import type { Environment } from '../language/environment.ts';
 import { EvaluationError } from '../language/errors.ts';
@@ -14,7 +15,7 @@ export function registerConversions(environment: Environment): void {
   environment
     .function('type(A): type(A)', (value: unknown) => new TypeValue(typeNameOf(value)))
     .function('bool(string): bool', parseBool)
-    .function('bytes(string): bytes', (text: string) => Buffer.from(text))
+    .function('bytes(string): bytes', encodeUtf8)
     .function('double(int): double', Number)
     .function('double(uint): double', ({ value }: UnsignedInt) => Number(value))
     .function('double(string): double', parseDouble)

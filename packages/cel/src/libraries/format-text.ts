@@ -1,3 +1,4 @@
+import { decodeUtf8, encodeUtf8, toHex } from '../language/bytes.ts';
 import { Duration, Timestamp, toNumber, typeNameOf, TypeValue } from '../language/values.ts';
 
 /** Implements the method `format` of strings, with the clauses %s, %d, %f, %e, %b, %o, %x and %X. */
@@ -36,7 +37,8 @@ function formatValue(value: unknown, clause: string, decimals: number): string {
     case 'o':
       return integer('octal clause can only be used on integers').toString(8);
     case 'x':
-      if (typeof value === 'string' || value instanceof Uint8Array) return Buffer.from(value).toString('hex');
+      if (typeof value === 'string') return toHex(encodeUtf8(value));
+      if (value instanceof Uint8Array) return toHex(value);
       return integer('only integers, byte buffers, and strings can be formatted as hex').toString(16);
     case 'X':
       return formatValue(value, 'x', decimals).toUpperCase();
@@ -70,7 +72,7 @@ function scientific(value: number): string {
 export function formatCelValue(value: unknown): string {
   if (typeof value === 'string' || typeof value === 'number') return String(value);
   if (value instanceof Timestamp || value instanceof Duration) return value.toString();
-  return value instanceof Uint8Array ? Buffer.from(value).toString() : literal(value);
+  return value instanceof Uint8Array ? decodeUtf8(value) : literal(value);
 }
 
 /** Returns an element of a list or map, which is written as in an expression. */

@@ -1,3 +1,4 @@
+import { concatBytes } from '../language/bytes.ts';
 import type { Environment } from '../language/environment.ts';
 import { EvaluationError } from '../language/errors.ts';
 import {
@@ -109,7 +110,7 @@ function registerArithmetic(environment: Environment): void {
     .function('-_(double): double', (value: number) => -value)
     .function('-_(int): int', (value: bigint) => checkInt64(-value))
     .function('_+_(string, string): string', (a: string, b: string) => a + b)
-    .function('_+_(bytes, bytes): bytes', (a: Uint8Array, b: Uint8Array) => Buffer.concat([a, b]))
+    .function('_+_(bytes, bytes): bytes', (a: Uint8Array, b: Uint8Array) => concatBytes([a, b]))
     .function('_+_(list(A), list(A)): list(A)', concatenate)
     .function('_+_(duration, duration): duration', (a: Duration, b: Duration) => new Duration(a.nanos + b.nanos))
     .function('_+_(duration, timestamp): timestamp', (a: Duration, b: Timestamp) => timestampAt(a.nanos + b.nanos))

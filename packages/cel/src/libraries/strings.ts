@@ -122,9 +122,7 @@ function isPair(text: string, unit: number): boolean {
 }
 
 function reverse(text: string): string {
-  const units = Buffer.from(text, 'utf16le').swap16().reverse();
-  // The two units of a character are in the wrong order now.
-  return units.toString('utf16le').replaceAll(/([\udc00-\udfff])([\ud800-\udbff])/g, '$2$1');
+  return Array.from(text).reverse().join('');
 }
 
 /** Removes the same white space as Go. The method trim() of JavaScript keeps U+0085 and removes U+FEFF. */

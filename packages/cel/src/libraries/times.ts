@@ -1,4 +1,4 @@
-import { LruCache } from '@wherry/basics';
+import { LruCache } from '@wherry/basics/lru-cache';
 import type { Environment } from '../language/environment.ts';
 import { EvaluationError } from '../language/errors.ts';
 import type { Duration, Timestamp } from '../language/values.ts';

@@ -1,4 +1,4 @@
-import { createContext, Script, type Context } from 'node:vm';
+import type { Context, Script } from 'node:vm';
 import { requestTooLarge, StatusError } from '@wherry/apimachinery';
 
 /**
@@ -40,6 +40,7 @@ export function checkCpuTime(): void {
   running.checkAtMs = performance.now() + leftMs;
 }
 
+const vm = globalThis.process?.getBuiltinModule?.('node:vm');
 let sandbox: { readonly script: Script; readonly context: Context } | undefined;
 
 /** The timer of V8 measures the clock. On a busy host, a step that has had less CPU time than this starts again. */
@@ -49,10 +50,12 @@ const maxAttempts = 8;
 /**
  * Runs a step that cannot check its time itself, such as a function of a library. V8 ends it at any place, without
  * running `finally` blocks, and it may be repeated. A call starts a thread, so use it only for large inputs.
+ * A browser cannot interrupt the step.
  * @throws {CpuLimitError}
  */
 export function interruptAfterCpuTime<T>(step: string, run: () => T): T {
-  const { script, context } = (sandbox ??= { script: new Script('run()'), context: createContext() });
+  if (vm === undefined) return run();
+  const { script, context } = (sandbox ??= { script: new vm.Script('run()'), context: vm.createContext() });
   for (let attempt = 0, timeout = maxStepMs * 0.8; attempt < maxAttempts; attempt++, timeout *= 1.5) {
     const startCpuMs = cpuTimeMs();
     context['run'] = run;
@@ -70,6 +73,8 @@ export function interruptAfterCpuTime<T>(step: string, run: () => T): T {
 
 /** Returns the CPU time of this thread. It does not depend on other processes. */
 export function cpuTimeMs(): number {
+  // A browser does not reveal CPU time, so the limits there count all time.
+  if (globalThis.process?.threadCpuUsage === undefined) return performance.now();
   const { user, system } = process.threadCpuUsage();
   return (user + system) / 1000;
 }

@@ -8,7 +8,7 @@ export const services: ResourceRef = { group: '', version: 'v1', plural: 'servic
 export const pods: ResourceRef = { group: '', version: 'v1', plural: 'pods' };
 
 /**
- * Label of the namespaces that the tour and the exercises create. With it, a later visit finds and deletes abandoned
+ * Label of the namespaces that the tour and the lessons create. With it, a later visit finds and deletes abandoned
  * ones.
  */
 const label = 'dashboard.wherry.io/lesson';

@@ -25,6 +25,11 @@ let lastRun: Promise<unknown> = Promise.resolve();
 
 /** Runs the real jq when its input has ended. */
 export const jq: Program = async (process) => {
+  // Only "wherry lesson verify" runs this code outside a browser.
+  if (!('Worker' in globalThis)) {
+    await process.printError('jq: it runs only in a browser. Use "kubectl get -o jsonpath" in a solution\n');
+    return 127;
+  }
   const env = Object.fromEntries(Array.from(process.env, ([name, value]) => [name, fromBytes(value)]));
   const parsed = parseJqArguments(process.args.map(fromBytes), env);
   if ('unsupported' in parsed) {

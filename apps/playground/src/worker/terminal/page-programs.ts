@@ -8,7 +8,7 @@ const help = `kubectl ...     Also called wherry or k
 kubectl why     Finds the cause of a problem
 kubectl trace   Shows who did what to an object
 edit FILE       Opens an editor, as do vi and nano
-share FILE      Makes a link with its manifests
+share FILE      Makes a link with manifests or a lesson
 
 The shell has pipes, loops, alias and history, and
 jq, grep, sed, less, diff, watch, tar and base64.
@@ -32,7 +32,7 @@ export function createPagePrograms(page: PageApi): Record<string, Program> {
     vi,
     vim: vi,
     nano: edit,
-    share: forOneFile(async (path) => page.share(await readTextFile(path))),
+    share: forOneFile(async (path) => page.share(await readTextFile(path), /\.(md|markdown)$/i.test(path))),
     // Courses begin with `complete -F __start_kubectl k`. Tab completes kubectl and k without it.
     complete: async () => 0,
     help: (process) => process.print(help).then(() => 0),

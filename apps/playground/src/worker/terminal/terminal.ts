@@ -9,7 +9,7 @@ import {
   type SpawnOptions,
 } from '@wherry/shell';
 import { Processor, type Cluster } from '@wherry/standalone/for-playground';
-import type { PageApi } from '../messages.ts';
+import type { PageApi, ScriptResult } from '../messages.ts';
 import { childProcesses } from '../../node/child-process.ts';
 import { files } from '../../node/fs.ts';
 import { apiserverPort, findServer, isLocal } from '../../node/net.ts';
@@ -21,6 +21,7 @@ import { createPagePrograms } from './page-programs.ts';
 
 const environment = { HOME: '/root', PS1: '\x1b[1;36m\\w $\x1b[m ', TERM: 'xterm' };
 const greeting = 'Type \x1b[1mhelp\x1b[m, or try:\r\n  kubectl create deployment web --image=nginx\r\n\r\n';
+const maxOutputBytes = 2_000;
 const { signal: never } = new AbortController();
 
 /** As on the machine of `wherry play`, only NodePorts, port-forward and proxy lead into the cluster. */
@@ -78,6 +79,17 @@ export class Terminal {
     return this.#keyboard.write(toBytes(keys), never);
   }
 
+  async runScript(script: string): Promise<ScriptResult> {
+    let bytes = '';
+    const output = {
+      write(more: string): void {
+        bytes = (bytes + more).slice(-maxOutputBytes);
+      },
+    };
+    const exitCode = await this.#run(['bash', '-ec', script], environment, { stdout: output, stderr: output, tty: false });
+    return { exitCode, output: Buffer.from(bytes, 'latin1').toString() };
+  }
+
   resize(columns: number, rows: number): void {
     Object.assign(this.#size, { columns, rows });
   }
@@ -107,7 +119,7 @@ export class Terminal {
 
   async #run(command: string[], env: Record<string, string>, more?: Partial<SpawnOptions>): Promise<number> {
     const stdout = this.#screen;
-    const stderr = this.#screen;
+    const stderr = more?.stderr ?? this.#screen;
     const step = this.#processor.createStep(() => undefined);
     let noted: Promise<void> | undefined;
     const process = this.#machine.spawn({
@@ -122,7 +134,7 @@ export class Terminal {
       step: () => noted ?? step(),
       onNotSimulated(what, kind) {
         const note = kind === 'network' ? explainUnreachable(what) : explainMissing(what);
-        noted = stderr.write(`${note}\n`.replaceAll('\n', '\r\n'), never).then(() => {
+        noted = Promise.resolve(stderr.write(`${note}\n`.replaceAll('\n', '\r\n'), never)).then(() => {
           noted = undefined;
         });
       },

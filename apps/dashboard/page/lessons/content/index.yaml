@@ -1,0 +1,13 @@
+# The lessons by their folders, in the order of the list. Each one is the file FOLDER/NAME.md.
+course: []
+exercises:
+  - crash
+  - image
+  - not-ready
+  - no-node
+  - claim
+  - forgotten
+  - no-answer
+  - network-policy
+  - too-few
+  - access

@@ -1,7 +1,7 @@
 import { refOf, withUniqueKind } from '@wherry/diagnosis';
-import type { FunctionComponent, VNode } from 'preact';
+import type { VNode } from 'preact';
 import { html } from 'htm/preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useRef } from 'preact/hooks';
 import { ActionMenu } from '../actions/index.ts';
 import type { KubeObject, ObjectRef } from '../client/resource.ts';
 import { DiagnosisProgress, ObjectFindings } from '../diagnosis/findings.ts';
@@ -14,11 +14,12 @@ import { findKind, useKinds } from '../state/discovery.ts';
 import { pathOfKind, resourceOf } from '../state/links.ts';
 import { useObject } from '../state/live-list.ts';
 import { EmptyState, ErrorNotice, Loading } from '../ui/notice.ts';
+import { Lazy } from '../ui/lazy.ts';
 import { Tabs } from '../ui/tabs.ts';
 import { Age } from '../ui/time.ts';
 import { useTitle } from '../ui/title.ts';
 import type { Params } from '../view.ts';
-import { parts, type Part } from './parts.ts';
+import { parts } from './parts.ts';
 import { StateOfObject } from './state-of-object.ts';
 import { Summary } from './summary.ts';
 
@@ -82,17 +83,5 @@ function Content({ target, object }: { readonly target: ObjectRef; readonly obje
   const part = available.find(({ id }) => id === tab);
   const select = (id: string): void => setQuery({ tab: id === 'summary' ? undefined : id });
   return html`<${Tabs} tabs=${[{ id: 'summary', title: 'Summary' }, ...available]} selected=${part?.id ?? 'summary'} onSelect=${select} />
-    ${part === undefined ? html`<${Summary} object=${object} />` : html`<${LazyPart} key=${part.id} part=${part} target=${target} />`}`;
-}
-
-function LazyPart({ part, target }: { readonly part: Part; readonly target: ObjectRef }): VNode {
-  const [loaded, setLoaded] = useState<{ readonly view?: FunctionComponent<ObjectRef>; readonly error?: Error }>({});
-  useEffect(() => {
-    part.load().then(
-      (view) => setLoaded({ view }),
-      (error: Error) => setLoaded({ error }),
-    );
-  }, []);
-  if (loaded.error !== undefined) return html`<${ErrorNotice} error=${loaded.error} />`;
-  return loaded.view === undefined ? html`<${Loading} />` : html`<${loaded.view} ...${target} />`;
+    ${part === undefined ? html`<${Summary} object=${object} />` : html`<${Lazy} key=${part.id} load=${part.load} ...${target} />`}`;
 }

@@ -68,11 +68,13 @@ export class Connections {
   }
 }
 
-function groupOf({ from, to, service, address, port, outcome, reason }: TraceConnection): string {
+/** Returns a key that is the same for connections between two workloads that take the same way, with the same result. */
+export function groupOf(connection: TraceConnection): string {
+  const { from, to, service, dnsName, ingress, address, port, outcome, reason } = connection;
   const workloads = [from, to].map((pod) => pod && `${pod.namespace}/${appOf(pod.name)}`);
   // The pods of a workload differ in their addresses, so an address counts only if it belongs to no pod.
   const target = service ?? (to ? '' : address);
-  return [...workloads, target, port, outcome, reason].join(' ');
+  return [...workloads, dnsName, ingress?.host, ingress?.name, target, port, outcome, reason].join(' ');
 }
 
 function summaryOf(trips: readonly Trip[]): ConnectionSummary {

@@ -2,12 +2,14 @@ import { RequestLog, type TraceEvent, type TraceRequest } from '@wherry/client/t
 import {
   componentOf,
   controllers,
+  dashboard,
   kubelet,
   proxy,
   scheduler,
   type Component,
   type NodeAddresses,
 } from './component.ts';
+import { ConnectionLog } from './connection-log.ts';
 import { Connections } from './connections.ts';
 import { MessageOrder } from './message-order.ts';
 import { Player } from './player.ts';
@@ -21,6 +23,8 @@ export interface NodeInfo {
   readonly taints: readonly string[];
   /** Whether the node has a kube-proxy. Simulated nodes have none. */
   readonly hasProxy: boolean;
+  /** Whether the node reports the connections of its pods. */
+  readonly hasSimulatedNetwork?: boolean;
 }
 
 /** Maximum number of nodes that the picture shows. If there are more, it shows only their number. */
@@ -38,6 +42,7 @@ const maxRequestMs = 10_000;
 export class PictureModel {
   readonly timeline = new Timeline();
   readonly connections = new Connections();
+  readonly connectionLog = new ConnectionLog((connection) => this.connections.add(connection));
   readonly player: Player;
   /** All received messages, from which the page reads what happened to an object. */
   readonly log = new RequestLog();
@@ -115,6 +120,8 @@ export class PictureModel {
 
   receive(message: TraceRequest | TraceEvent, server: Component, now: number): void {
     this.log.add(message);
+    const isProxied = message.type === 'REQUEST' && message.subresource === 'proxy';
+    if (isProxied && componentOf(message, this.#addresses)?.id === dashboard.id) this.connectionLog.dropProxied();
     if (message.type === 'REQUEST' && isOld(message)) return;
     this.#order.add(message, now, server);
   }
@@ -127,6 +134,7 @@ export class PictureModel {
       this.#wires.set(component.id, source.id);
       this.timeline.add(message, component, source);
     }
+    this.connectionLog.tick(now);
     this.player.tick(now);
   }
 

@@ -106,7 +106,7 @@ async function readTrace(index: number, options: FollowOptions, onOpen: () => vo
       if (message.type === 'OPENED' || message.type === 'LOST') await listPods(cluster, model);
       if (message.type === 'OPENED') onOpen();
       else if (message.type === 'STORE') model.setLeader(server!.id, message.isLeader);
-      else if (message.type === 'CONNECTION') model.connections.add(message);
+      else if (message.type === 'CONNECTION') model.connectionLog.receive(message, clock.now());
       else if (message.type === 'REQUEST' || message.type === 'EVENT') model.receive(message, server!, clock.now());
     }
   } finally {

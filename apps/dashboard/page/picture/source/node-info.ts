@@ -1,6 +1,6 @@
 import type { Node, Pod } from '@wherry/api';
 import { isPodReady, readyCondition } from '@wherry/api/pod-logic';
-import { isSimulatedNode } from '../../client/simulated.ts';
+import { isSimulatedNode, isWithoutPrograms } from '../../client/simulated.ts';
 import { formatTaint } from '../../ui/taint.ts';
 import type { NodeInfo } from '../model/picture-model.ts';
 import type { PodState } from '../model/pod-states.ts';
@@ -14,6 +14,7 @@ export function nodeInfo(node: Node): NodeInfo {
     isReady: ready?.status === 'True',
     taints: (spec?.taints ?? []).map(formatTaint),
     hasProxy: !isSimulatedNode(node),
+    hasSimulatedNetwork: isSimulatedNode(node) && !isWithoutPrograms(node),
   };
 }
 

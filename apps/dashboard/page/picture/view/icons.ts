@@ -3,7 +3,7 @@ import type { VNode } from 'preact';
 import type { ComponentKind } from '../model/component.ts';
 
 /** SVG paths of the icons, on a grid of 24 by 24 units. */
-const outlines: Readonly<Record<ComponentKind | 'node' | 'store', string>> = {
+const outlines: Readonly<Record<ComponentKind | 'node' | 'store' | 'service' | 'ingress', string>> = {
   apiserver:
     'M12 9a3 3 0 1 0 0 6 3 3 0 0 0 0-6M12 3v6M12 15v6M4.2 7.5l5.2 3M14.6 13.5l5.2 3M4.2 16.5l5.2-3M14.6 10.5l5.2-3',
   controllers: 'M19.5 12a7.5 7.5 0 0 1-13.2 4.9M4.5 12a7.5 7.5 0 0 1 13.2-4.9M18 3v4.2h-4.2M6 21v-4.2h4.2',
@@ -16,6 +16,8 @@ const outlines: Readonly<Record<ComponentKind | 'node' | 'store', string>> = {
   host: 'M3 12h4l2.500-6 5 12 2.500-6h4',
   client: 'M4 5h16v14H4zM8 10l2.500 2.500L8 15M13 15h3.500',
   node: 'M4 5h16v6H4zM4 13h16v6H4zM7.500 8h.01M7.500 16h.01',
+  service: 'M9 3h6v5H9zM3 16h5v5H3zM16 16h5v5h-5zM12 8v4M5.500 16v-4h13v4',
+  ingress: 'M13 4h7v16h-7M3 12h11M10 8l4 4-4 4',
   store: 'M5 6c0-4 14-4 14 0v12c0 4-14 4-14 0zM5 6c0 4 14 4 14 0M5 12c0 4 14 4 14 0',
 };
 

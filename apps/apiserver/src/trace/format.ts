@@ -70,8 +70,13 @@ export function formatEventMessage(
 
 /** Formats a connection as a line of JSON. The texts that can come from a pod's script are truncated. */
 export function formatConnectionMessage(connection: Connection, at: number): string {
-  const { address, reason } = connection;
-  const texts = { address: truncate(address, maxName), reason: reason && truncate(reason, maxName) };
+  const { address, reason, dnsName, ingress } = connection;
+  const texts = {
+    address: truncate(address, maxName),
+    reason: reason && truncate(reason, maxName),
+    dnsName: dnsName && truncate(dnsName, maxName),
+    ingress: ingress && { ...ingress, host: truncate(ingress.host, maxName), path: truncate(ingress.path, maxName) },
+  };
   return line({ type: 'CONNECTION', time: formatMicroTime(at), ...connection, ...texts });
 }
 

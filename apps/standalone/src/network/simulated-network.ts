@@ -27,8 +27,10 @@ export interface NetworkContext {
   readonly client: RestClient;
   readonly clock: Clock;
   readonly serviceRanges: readonly string[];
-  trace(connection: Omit<TraceConnection, 'type' | 'time'>): void;
+  trace(connection: Trace): void;
 }
+
+type Trace = Omit<TraceConnection, 'type' | 'time'>;
 
 /** The result `unknown` means that the program at the other end is not simulated. */
 export type Connection = Socket | NetworkFailure | 'unknown';
@@ -38,6 +40,7 @@ interface Route {
   readonly packet: Packet;
   readonly service?: string | undefined;
   readonly failure?: NetworkFailure;
+  readonly stoppedAt?: 'service' | 'network';
   readonly reason?: string;
 }
 
@@ -103,7 +106,8 @@ export class SimulatedNetwork {
     return {
       addresses: from.addresses,
       listen: (address, port, accept) => from.listen(address, port, accept),
-      connect: (address, port) => this.connect(from, address, port),
+      connect: (address, port, dnsName) => this.connect(from, address, port, dnsName),
+      reportUnresolved: (server, name) => this.#traceUnresolved(from, server, name),
       ping: (address) => this.#route(from, address, 'icmp', 0).failure ?? 'answered',
       query: (server, name, type) => {
         const { failure, packet } = this.#route(from, server, 'udp', 53);
@@ -114,8 +118,8 @@ export class SimulatedNetwork {
   }
 
   /** Opens a TCP connection. Without `from`, it comes from the user's machine. */
-  connect(from: Sandbox | undefined, address: string, port: number): Connection {
-    const { packet, service, failure, reason } = this.#route(from, address, 'tcp', port);
+  connect(from: Sandbox | undefined, address: string, port: number, dnsName?: string): Connection {
+    const { packet, service, failure, stoppedAt, reason } = this.#route(from, address, 'tcp', port);
     if (failure === 'outside') return failure;
     if (isLoopback(packet.to)) return from?.accept(packet.to, port, packet.to) ?? 'refused';
     let [to] = this.#at(packet.to);
@@ -127,7 +131,7 @@ export class SimulatedNetwork {
       result = sandbox.accept(packet.to, packet.port, packet.from);
     }
     const ends = { from: from && traced(from), to: to && traced(to) };
-    this.#trace(result, { ...ends, service, address, port, reason }, packet.port);
+    this.#trace(result, { ...ends, service, dnsName, address, port, stoppedAt, reason }, packet.port);
     return result;
   }
 
@@ -154,10 +158,10 @@ export class SimulatedNetwork {
     const { to } = route.packet;
     const [target] = this.#at(to);
     const reason = this.#findObstacle(route.packet, source, target);
-    if (reason !== undefined) return { ...route, failure: 'dropped', reason };
+    if (reason !== undefined) return { ...route, failure: 'dropped', stoppedAt: 'network', reason };
     if (target !== undefined || this.#isSystem(to) || this.#nodeAt(to) !== undefined) return route;
     if (!isInSimulatedRange(to)) return { ...route, failure: 'outside' };
-    return { ...route, failure: 'dropped', reason: 'no pod has this address' };
+    return { ...route, failure: 'dropped', stoppedAt: 'network', reason: 'no pod has this address' };
   }
 
   /** Replaces the address of a Service or a host port with that of a pod. */
@@ -170,10 +174,10 @@ export class SimulatedNetwork {
     const { service, endpoint } = this.#balancer.choose(packet, node ?? own, isForNode) ?? {};
     if (endpoint !== undefined) return { packet: { ...packet, to: endpoint.address, port: endpoint.port }, service };
     if (service !== undefined) {
-      return { packet, service, failure: 'refused', reason: 'the Service has no ready endpoint' };
+      return { packet, service, failure: 'refused', stoppedAt: 'service', reason: 'the Service has no ready endpoint' };
     }
     if (this.#serviceRanges.some((range) => cidrContains(range, mustParseIp(to)))) {
-      return { packet, failure: 'refused', reason: 'no Service has this address and port' };
+      return { packet, failure: 'refused', stoppedAt: 'service', reason: 'no Service has this address and port' };
     }
     return { packet: node ? this.#translateHostPort(packet, node) : packet };
   }
@@ -206,10 +210,23 @@ export class SimulatedNetwork {
     return undefined;
   }
 
-  #trace(result: Connection, fields: Omit<TraceConnection, 'type' | 'time' | 'outcome'>, podPort: number): void {
+  #trace(result: Connection, fields: Omit<Trace, 'outcome'>, podPort: number): void {
     const outcome = result === 'refused' || result === 'dropped' ? result : 'connected';
-    const reason = fields.reason ?? (result === 'refused' ? `nothing listens on port ${podPort}` : undefined);
-    this.#context.trace({ ...fields, outcome, reason });
+    if (outcome === 'connected' || fields.stoppedAt !== undefined) {
+      this.#context.trace({ ...fields, outcome });
+      return;
+    }
+    // Without a pod, the address is that of a node.
+    const stoppedAt = fields.to === undefined ? 'network' : 'pod';
+    this.#context.trace({ ...fields, outcome, stoppedAt, reason: `nothing listens on port ${podPort}` });
+  }
+
+  #traceUnresolved(from: Sandbox, server: string, dnsName: string): void {
+    const { packet, failure, reason: obstacle } = this.#route(from, server, 'udp', 53);
+    const isAnswered = failure === undefined && packet.to === this.names.podIP;
+    const reason = isAnswered ? 'DNS has no address for this name' : (obstacle ?? 'the name server does not answer');
+    const outcome = failure === 'dropped' ? 'dropped' : 'refused';
+    this.#context.trace({ from: traced(from), dnsName, stoppedAt: 'dns', address: '', port: 0, outcome, reason });
   }
 
   #at(address: string): readonly Sandbox[] {

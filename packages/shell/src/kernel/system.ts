@@ -33,8 +33,13 @@ export interface Network {
   readonly addresses: readonly string[];
   /** Asks one question for one full name. The commands apply /etc/hosts and /etc/resolv.conf themselves. */
   query(server: string, name: string, type: DnsType): DnsResponse | NetworkFailure;
-  /** Returns 'unknown' if the program at the other end is not simulated. */
-  connect(address: string, port: number): Socket | NetworkFailure | 'unknown';
+  /** Called once for a host that a client could not resolve, unless the name is one outside the cluster. */
+  reportUnresolved?(server: string, name: string): void;
+  /**
+   * Returns 'unknown' if the program at the other end is not simulated.
+   * @param dnsName the name for which DNS has returned the address
+   */
+  connect(address: string, port: number, dnsName?: string): Socket | NetworkFailure | 'unknown';
   /** Returns whether a port stands for an HTTPS server. It has no TLS, so only `curl -k` may use it as one. */
   servesHttps?(port: number): boolean;
   ping(address: string): 'answered' | NetworkFailure;

@@ -2,6 +2,7 @@ import { joinHostPort } from '@wherry/basics/ip';
 import { CommandError, NotSimulated } from '../kernel/errors.ts';
 import { type Socket, socketPair } from '../kernel/streams.ts';
 import type { Task } from '../kernel/task.ts';
+import type { ResolvedHost } from './resolver.ts';
 
 /** Linux gives up on an unanswered connection after this time. */
 export const connectTimeoutMs = 127_000;
@@ -13,12 +14,12 @@ type Accept = (socket: Socket, from: string) => void;
 /** Opens a TCP connection, or returns the message of the C library for its failure. */
 export async function connect(
   task: Task,
-  address: string,
+  { address, dnsName }: ResolvedHost,
   port: number,
   timeoutMs: number,
 ): Promise<Socket | ConnectFailure> {
   await task.work();
-  const result = task.system.network.connect(address, port);
+  const result = task.system.network.connect(address, port, dnsName);
   if (typeof result !== 'string') return result;
   if (result === 'refused') return 'Connection refused';
   if (result === 'outside') return reportOutside(task, address);

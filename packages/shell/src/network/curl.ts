@@ -137,14 +137,15 @@ async function send(transfer: Transfer, target: Target): Promise<ReceivedRespons
   const timedOut = (what: string, detail = '') =>
     new CommandError(`${what} timed out after ${elapsedMs()} milliseconds${detail}`, failures.timeout);
 
-  const address = await resolveHost(task, host, connectDeadlineMs - elapsedMs());
-  if (!address) {
+  const resolved = await resolveHost(task, host, connectDeadlineMs - elapsedMs());
+  if (!resolved) {
     if (elapsedMs() >= connectDeadlineMs) throw timedOut('Resolving');
     throw new CommandError(`Could not resolve host: ${host}`, failures.unknownHost);
   }
 
+  const { address } = resolved;
   await trace(transfer, '*', `  Trying ${joinHostPort(address, port)}...\n`);
-  const socket = await connect(task, address, port, connectDeadlineMs - elapsedMs());
+  const socket = await connect(task, resolved, port, connectDeadlineMs - elapsedMs());
   if (socket === 'Connection timed out') throw timedOut('Connection');
   if (typeof socket === 'string') {
     await trace(transfer, '*', `connect to ${address} port ${port} failed: ${socket}\n`);

@@ -17,7 +17,7 @@ export async function nslookup(task: Task): Promise<number> {
   const args = task.args.map((arg) => arg.replace(/^-(type|q|query|querytype)=/, '--type='));
   const options = new Options({ name: 'nslookup', args }, 'type=');
   const [host, serverName] = options.expect(1, 2);
-  const server = serverName ? await requireHost(task, serverName) : readResolvConf(task).server;
+  const server = serverName ? (await requireHost(task, serverName)).address : readResolvConf(task).server;
   const name = isAddress(host) ? reverseName(host) : host;
   const defaultTypes = isAddress(host) ? ['PTR'] : ['A', 'AAAA'];
   const types = options.has('type') ? options.all('type') : defaultTypes;
@@ -48,7 +48,7 @@ export async function dig(task: Task): Promise<number> {
   let { server } = readResolvConf(task);
   for (const arg of options.operands) {
     if (arg === '+short' || arg === '+search') continue;
-    if (arg.startsWith('@')) server = await requireHost(task, arg.slice(1));
+    if (arg.startsWith('@')) server = (await requireHost(task, arg.slice(1))).address;
     else if (findType(arg)) type = arg;
     else if (name || arg.startsWith('+')) throw new NotSimulated(`the argument ${arg} of dig`);
     else name = nameToDig(task, options, arg);

@@ -24,8 +24,9 @@ export async function nc(task: Task): Promise<number> {
   if (options.has('p')) throw new NotSimulated('the option -p of nc without -l');
   const [host, portText] = options.expect(2, 2);
   const port = parsePort(portText);
-  const address = await requireHost(task, host);
-  const socket = await connect(task, address, port, timeoutMs);
+  const resolved = await requireHost(task, host);
+  const { address } = resolved;
+  const socket = await connect(task, resolved, port, timeoutMs);
   const peer = `${host} (${joinHostPort(address, port)})`;
   if (typeof socket === 'string') {
     if (options.has('v')) throw new CommandError(`${peer}: ${socket}`);

@@ -16,7 +16,7 @@ export async function ping(task: Task): Promise<number> {
   const options = new Options(task, 'q c= i= w= W=');
   const [host] = options.expect(1, 1);
   const count = options.count('c', 0) || Infinity;
-  const address = await requireHost(task, host);
+  const { address } = await requireHost(task, host);
   await task.print(`PING ${host} (${address}): 56 data bytes\n`);
   if (task.files.user.capabilities?.has('NET_RAW') === false) {
     task.notSimulated('that ping fails in some images, such as busybox, without the capability NET_RAW', 'network');

@@ -12,25 +12,40 @@ interface ResolverConfiguration {
   readonly ndots: number;
 }
 
+export interface ResolvedHost {
+  readonly address: string;
+  /** Missing if the host is an address, or is in /etc/hosts. */
+  readonly dnsName?: string;
+}
+
+interface LookUpOptions {
+  readonly server?: string;
+  readonly timeoutMs?: number;
+  /** Called at once if the name gets no records, unless it is a name outside the cluster. */
+  readonly onFailure?: (server: string) => void;
+}
+
 export const queryTimeoutMs = 5000;
 const maxNameBytes = 254;
 const maxSearchDomains = 32;
 
 /** Returns the address of a host, as the C library does. */
-export async function resolveHost(task: Task, host: string, timeoutMs = Infinity): Promise<string | undefined> {
-  if (isAddress(host)) return host;
+export async function resolveHost(task: Task, host: string, timeoutMs = Infinity): Promise<ResolvedHost | undefined> {
+  if (isAddress(host)) return { address: host };
   const known = readHosts(task).find(({ names }) => names.includes(host.toLowerCase()));
-  if (known) return known.address;
-  const responses = await lookUp(task, host, ['A', 'AAAA'], { timeoutMs });
+  if (known) return { address: known.address };
+  const onFailure = (server: string) => task.system.network.reportUnresolved?.(server, host);
+  const responses = await lookUp(task, host, ['A', 'AAAA'], { timeoutMs, onFailure });
   if (typeof responses === 'string') return undefined;
   const records = responses.flatMap(({ answers }) => answers);
-  return records.find(({ type }) => type === 'A' || type === 'AAAA')?.data;
+  const record = records.find(({ type }) => type === 'A' || type === 'AAAA');
+  return record && { address: record.data, dnsName: host };
 }
 
-export async function requireHost(task: Task, host: string): Promise<string> {
-  const address = await resolveHost(task, host);
-  if (!address) throw new CommandError(`bad address '${host}'`);
-  return address;
+export async function requireHost(task: Task, host: string): Promise<ResolvedHost> {
+  const resolved = await resolveHost(task, host);
+  if (!resolved) throw new CommandError(`bad address '${host}'`);
+  return resolved;
 }
 
 /** Tries the search domains until a name has records. Returns one response for each type. */
@@ -38,7 +53,7 @@ export async function lookUp(
   task: Task,
   name: string,
   types: DnsType[],
-  { server = readResolvConf(task).server, timeoutMs = Infinity },
+  { server = readResolvConf(task).server, timeoutMs = Infinity, onFailure }: LookUpOptions,
 ): Promise<DnsResponse[] | Exclude<NetworkFailure, 'outside'>> {
   let best = types.map((): DnsResponse => ({ code: 'NXDOMAIN', answers: [] }));
   let isOutside = false;
@@ -46,8 +61,11 @@ export async function lookUp(
     await task.work(512);
     const results = types.map((type) => task.system.network.query(server, candidate.replace(/\.$/, ''), type));
     const failure = results.find((result) => typeof result === 'string');
-    if (failure === 'dropped') await task.sleep(Math.min(timeoutMs, queryTimeoutMs));
-    if (failure === 'dropped' || failure === 'refused') return failure;
+    if (failure === 'dropped' || failure === 'refused') {
+      onFailure?.(server);
+      if (failure === 'dropped') await task.sleep(Math.min(timeoutMs, queryTimeoutMs));
+      return failure;
+    }
     if (failure === 'outside') isOutside = true;
     const responses = results.filter((result) => typeof result !== 'string');
     if (responses.some(({ answers }) => answers.length > 0)) return responses;
@@ -55,6 +73,7 @@ export async function lookUp(
     if (responses.some(({ code }) => code !== 'NXDOMAIN')) best = responses;
   }
   if (isOutside && best[0]?.code === 'NXDOMAIN') task.notSimulated(`the name ${name} outside the cluster`, 'network');
+  else onFailure?.(server);
   return best;
 }
 

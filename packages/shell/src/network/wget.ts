@@ -49,13 +49,14 @@ async function download(task: Task, options: Options, url: string): Promise<stri
   for (let redirects = 0; redirects < maxRedirects; redirects++) {
     const target = parseUrl(url);
     if (!target) throw new CommandError(`bad address '${url.replace('http://', '')}'`);
-    const address = await resolveHost(task, target.host);
-    if (!address) throw new CommandError(`bad address '${target.authority}'`);
+    const resolved = await resolveHost(task, target.host);
+    if (!resolved) throw new CommandError(`bad address '${target.authority}'`);
 
+    const { address } = resolved;
     const announcement = `Connecting to ${target.authority} (${joinHostPort(address, target.port)})\n`;
     if (!options.has('q') && announcement !== lastAnnouncement) await task.printError(announcement);
     lastAnnouncement = announcement;
-    const socket = await connect(task, address, target.port, timeoutMs);
+    const socket = await connect(task, resolved, target.port, timeoutMs);
     if (socket === 'Connection timed out' && timeoutMs < connectTimeoutMs) throw new CommandError('download timed out');
     if (typeof socket === 'string') throw new CommandError(`can't connect to remote host (${address}): ${socket}`);
 

@@ -101,7 +101,8 @@ const manifest = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: from-a-lin
 
 test.each([
   [`#yaml=${gzipSync(manifest).toString('base64url')}`, 'dialog:has-text("from-a-link")'],
-  ['#exercise=crash', 'dialog:has-text("exercise")'],
+  ['#exercise=crash', 'dialog:has-text("a lesson")'],
+  ['#lesson=crash', 'dialog:has-text("a lesson")'],
   ['#/tour', 'iframe'],
 ])('a link to the first page with %s opens the playground', async (fragment, shown) => {
   const page = await openTab();

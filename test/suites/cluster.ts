@@ -84,6 +84,14 @@ export const clusterSuites: readonly Suite[] = [
     programs: ['kubectl-1.36', 'script:bsdutils'],
   },
   {
+    name: 'lesson-command',
+    level: 'all',
+    minutes: 4,
+    files: 'test/cluster/play/lesson-command.test.ts',
+    covers: ['apps/{playground,standalone}', 'apps/dashboard/page/lessons', 'docs/lessons.md'],
+    withoutRoot: true,
+  },
+  {
     name: 'play-real',
     level: 'all',
     minutes: 3,

@@ -1,4 +1,4 @@
-// Runs `wherry play`, and those commands of kubectl that use files, ports or other programs of the operating system.
+// Runs `wherry play`, `wherry lesson`, and those commands of kubectl that use files, ports or other programs of the operating system.
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -21,6 +21,7 @@ await withPlay(async ({ dashboard }) => {
 });
 // The second start opens the folder of the first. On Windows, the first one has ended without a shutdown.
 await withPlay(async () => assert.match(await wherry('delete', 'configmap', 'page'), /deleted/));
+await testLesson();
 
 async function withPlay(test) {
   await using play = start('play', '--json', '--programs', '--data-dir', 'données de play', '-f', 'web.yaml');
@@ -76,6 +77,15 @@ async function testKubeconfigs() {
   await wherry('config', 'set-context', 'own', `--cluster=${context.cluster}`, `--user=${context.user}`);
   assert.match(await readFile('own-kubeconfig', 'utf8'), /name: own/);
   assert.match(await wherry('get', 'deployments', '--context=own'), /^web +2\/2 /m);
+}
+
+async function testLesson() {
+  const solution = '### Solution\n```sh\nkubectl run web --image=nginx\n```';
+  const check = '### Check\n```cel\nisReady(get("pod/web"))\n```';
+  await writeFile('lesson.md', `# A pod\n## Run it\n${solution}\n${check}\n`);
+  assert.match(await wherry('lesson', 'verify', 'lesson.md'), /ok +Run it/);
+  await using playground = start('lesson', 'open', 'lesson.md', '--port=0', '--no-browser');
+  assert.match(await download(await playground.waitFor(/http:\S+/)), /Wherry playground/);
 }
 
 function wherry(...args) {

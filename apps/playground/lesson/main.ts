@@ -21,7 +21,9 @@ try {
   else process.exit((await verifyAll(request.verify)) ? 0 : 1);
 } catch (error) {
   const { code, message } = error as NodeJS.ErrnoException;
-  console.error(printable(`error: ${code === 'EADDRINUSE' ? 'the port is in use. Choose another one with --port' : message}`));
+  console.error(
+    printable(`error: ${code === 'EADDRINUSE' ? 'the port is in use. Choose another one with --port' : message}`),
+  );
   process.exit(1);
 }
 

@@ -47,8 +47,10 @@ export async function startThreadCluster(files: Files): Promise<ThreadCluster> {
       transferList: [port],
       resourceLimits: { maxOldGenerationSizeMb: maxHeapMb },
       // The daemons log failures that are normal in a lesson.
+      stdout: true,
       stderr: true,
     });
+    thread.stdout.resume();
     thread.stderr.resume();
     resources.defer(async () => void (await thread.terminate()));
     const failed = new Promise<never>((_, reject) => thread.once('error', reject));

@@ -1,6 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { host, setHost } from '@wherry/dashboard/page/client/host.ts';
-import { commandsOf, LessonError, type Code, type Lesson, type Step } from '@wherry/dashboard/page/lessons/format/lesson.ts';
+import {
+  commandsOf,
+  LessonError,
+  type Code,
+  type Lesson,
+  type Step,
+} from '@wherry/dashboard/page/lessons/format/lesson.ts';
 import { runCheck, type Verdict } from '@wherry/dashboard/page/lessons/run/check.ts';
 import { LessonRunner } from '@wherry/dashboard/page/lessons/run/lesson-runner.ts';
 import { fillIn } from '@wherry/dashboard/page/lessons/run/set-up.ts';
@@ -21,7 +27,11 @@ const commandTickMs = 500;
  * Shows that each check of a lesson fails before its solution, and passes after it.
  * @throws {LessonError} for the first step of which this is not true
  */
-export async function verifyLesson(lesson: Lesson, cluster: ThreadCluster, onPass: (step: Step) => void): Promise<void> {
+export async function verifyLesson(
+  lesson: Lesson,
+  cluster: ThreadCluster,
+  onPass: (step: Step) => void,
+): Promise<void> {
   const verify = async (): Promise<void> => {
     const namespace = await start(lesson, cluster);
     for (const step of lesson.steps) {
@@ -30,7 +40,10 @@ export async function verifyLesson(lesson: Lesson, cluster: ThreadCluster, onPas
       for (const command of commandsOf(step.solution)) await runCommand(command, namespace, cluster);
       const { unmet, reason, problem } = await watchCheck(step, namespace, cluster, waitAfterMs);
       if (unmet)
-        throw new LessonError(unmet.line, `the check of "${step.title}" fails after its solution: ${problem ?? reason}`);
+        throw new LessonError(
+          unmet.line,
+          `the check of "${step.title}" fails after its solution: ${problem ?? reason}`,
+        );
       onPass(step);
     }
   };
@@ -65,7 +78,8 @@ async function runCommand({ text, line }: Code, namespace: string, { worker }: T
   while (Date.now() < endMs) {
     const result = await Promise.race([running, sleep(commandTickMs)]);
     if (result?.exitCode === 0) return;
-    if (result) throw new LessonError(line, `the solution ends with the exit code ${result.exitCode}.\n${result.output}`);
+    if (result)
+      throw new LessonError(line, `the solution ends with the exit code ${result.exitCode}.\n${result.output}`);
     await worker.advanceClock(tickMs);
   }
   throw new LessonError(line, `the solution has not ended after ${maxCommandMs / 1000} seconds.`);

@@ -3,7 +3,12 @@ import { useStore } from '@wherry/dashboard/page/state/store.ts';
 import { plainTextOf, type Lesson } from '@wherry/dashboard/page/lessons/format/lesson.ts';
 import { formatOfLink, packLink, unpackLink } from '@wherry/dashboard/page/lessons/format/link.ts';
 import { isYamlExercise } from '@wherry/dashboard/page/lessons/format/yaml-exercise.ts';
-import { loadLessons, parseForeign, startForeign, type ForeignText } from '@wherry/dashboard/page/lessons/run/catalog.ts';
+import {
+  loadLessons,
+  parseForeign,
+  startForeign,
+  type ForeignText,
+} from '@wherry/dashboard/page/lessons/run/catalog.ts';
 import { LessonRunner } from '@wherry/dashboard/page/lessons/run/lesson-runner.ts';
 import { fillIn } from '@wherry/dashboard/page/lessons/run/set-up.ts';
 import { html } from 'htm/preact';

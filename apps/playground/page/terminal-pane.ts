@@ -32,7 +32,8 @@ export async function runInTerminal(command: string): Promise<void> {
   terminal.input(`${command}\r`);
   // The keyboard of a phone would cover the output.
   if (matchMedia('(pointer: coarse)').matches) return;
-  lastRunButton = document.querySelector('iframe')?.contentDocument?.querySelector<HTMLElement>('button:focus') ?? undefined;
+  lastRunButton =
+    document.querySelector('iframe')?.contentDocument?.querySelector<HTMLElement>('button:focus') ?? undefined;
   focusTerminal();
 }
 

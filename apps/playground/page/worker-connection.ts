@@ -5,18 +5,18 @@ import type { WorkerApi } from '../src/worker/messages.ts';
 /** Sends the requests of the dashboard to the cluster in a worker. */
 export function connectTo(cluster: Remote<WorkerApi>): Pick<Host, 'fetch' | 'openSocket'> {
   return {
-  async fetch(url, { method = 'GET', headers, body, signal }) {
-    const { status, contentType, text } = await cluster.request(
-      method,
-      pathOf(url),
-      headers as Record<string, string>,
-      body as string | undefined,
-    );
-    signal?.throwIfAborted();
-    return new Response(text || null, { status, headers: { 'content-type': contentType } });
-  },
-  openSocket: (url, [protocol]) => new WorkerSocket(cluster, pathOf(url), protocol!) as unknown as WebSocket,
-};
+    async fetch(url, { method = 'GET', headers, body, signal }) {
+      const { status, contentType, text } = await cluster.request(
+        method,
+        pathOf(url),
+        headers as Record<string, string>,
+        body as string | undefined,
+      );
+      signal?.throwIfAborted();
+      return new Response(text || null, { status, headers: { 'content-type': contentType } });
+    },
+    openSocket: (url, [protocol]) => new WorkerSocket(cluster, pathOf(url), protocol!) as unknown as WebSocket,
+  };
 }
 
 const pathOf = (url: string): string => url.slice('/cluster'.length);

@@ -46,7 +46,7 @@ test.for([
   for (const [index, name] of names.entries()) {
     if (await toggle.isVisible()) await toggle.click();
     await links.nth(index).click();
-    if (name === 'Exercises') await page.locator('.picture-node .picture-pod.ready').first().waitFor();
+    if (name === 'Lessons') await page.locator('.picture-node .picture-pod.ready').first().waitFor();
     await check(name);
   }
   await page.getByRole('link', { name: 'Create', exact: true }).click();

@@ -113,7 +113,8 @@ describe('a user with one namespace', () => {
     await page.getByText('in the namespace harbour').waitFor();
     for (const title of ['A program is not allowed to read', 'A connection times out'])
       await solveExercise(page, title, shell);
-    expect(await page.getByRole('button', { name: 'Needs permission to create a namespace' }).isDisabled()).toBe(true);
+    const quota = page.getByRole('button', { name: /^The third copy.*Needs permission to create a namespace/ });
+    expect(await quota.isDisabled()).toBe(true);
     await eventually(async () => expect(await objects()).toBe(before));
   });
 

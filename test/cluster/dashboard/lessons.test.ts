@@ -1,6 +1,8 @@
+import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { exampleLesson } from '../../harness/example-lesson.ts';
 import { eventually } from '../../harness/wait.ts';
-import { exerciseTitles, solveExercise, takeTour } from './lessons.ts';
+import { exerciseTitles, openLessonFile, solveExercise, takeTour } from './lessons.ts';
 import { show, startPlay, type Play } from './play.ts';
 
 let play: Play;
@@ -27,14 +29,15 @@ test.for(exerciseTitles)('the solution of "%s" repairs the fault', async (title)
 
 test('an exercise goes on after a visit to other views, and leaves nothing behind', async () => {
   const { page, shell } = play;
-  await show(page, '/exercises');
+  await show(page, '/lessons');
   await page.getByRole('button', { name: 'A pod waits, although' }).click();
   await page.getByRole('link', { name: 'its objects' }).click();
-  await page.getByRole('link', { name: 'toy-shop' }).waitFor();
+  await page.getByRole('link', { name: /^toy-shop-/ }).waitFor();
   expect(await shell('kubectl get nodes -o jsonpath={..taints}')).toBe('');
   await page.getByLabel('Your task').getByText('no node takes it').waitFor();
-  await page.getByRole('link', { name: 'Back to the exercise' }).click();
-  await page.getByRole('button', { name: 'Give up' }).click();
+  await page.getByRole('link', { name: 'Back to the lesson' }).click();
+  for (const name of ['Give me a hint', 'Another hint', 'Show the solution'])
+    await page.getByRole('button', { name }).click();
   await page.getByText('disk=floppy, which no node has').waitFor();
   const buttons = page.getByLabel('Solution').getByRole('button');
   expect(await buttons.allTextContents()).toEqual(['Copy']);
@@ -47,6 +50,34 @@ test('an exercise goes on after a visit to other views, and leaves nothing behin
   await eventually(async () =>
     expect(await shell('kubectl get namespaces,persistentvolumes')).not.toMatch(/exercise-|pvc-/),
   );
+});
+
+test('a lesson opens from a file and from a link, and its commands have a warning and no buttons', async () => {
+  const { page, shell } = play;
+  await show(page, '/lessons');
+  await openLessonFile(page, exampleLesson);
+  await page.getByText('This lesson is not from Wherry').waitFor();
+  expect(await page.getByLabel('Command', { exact: true }).last().getByRole('button').count()).toBe(0);
+  const namespace = /--namespace=(\S+)/.exec((await page.locator('.lesson-command code').first().textContent())!)![1];
+  await shell(`kubectl -n ${namespace} scale deployment shop --replicas=3`);
+  await page.getByRole('button', { name: 'Next step' }).click();
+  await page.reload();
+  await page.getByText('Goal: The Service answers.').waitFor();
+  await shell(`kubectl -n ${namespace} expose deployment shop --port=80 --target-port=8080`);
+  await page.getByText('Done.').waitFor();
+  await page.getByRole('button', { name: 'Clean up' }).click();
+
+  const link = page.getByLabel('Link', { exact: true });
+  const open = page.getByRole('button', { name: 'Open', exact: true });
+  await link.fill('https://other.invalid/lesson.md');
+  await open.click();
+  await page.getByText('The link carries no lesson').waitFor();
+  await link.fill(`https://other.invalid/#markdown=${gzipSync(exampleLesson).toString('base64url')}`);
+  await open.click();
+  await page.getByText('Step 1 of 2').waitFor();
+  await page.getByRole('button', { name: 'Clean up' }).click();
+  await link.waitFor();
+  expect(play.errors.splice(0)).toEqual([]);
 });
 
 test('the tour runs on a cluster that has only control planes, as after wherry init', async () => {

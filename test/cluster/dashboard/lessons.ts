@@ -5,10 +5,10 @@ import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 import { show, type Shell } from './play.ts';
 
-const folder = new URL('../../../apps/dashboard/page/tour/exercises/', import.meta.url);
+const folder = new URL('../../../apps/dashboard/page/lessons/content/exercises/', import.meta.url);
 
 export const exerciseTitles: readonly string[] = readdirSync(folder).flatMap(
-  (name) => /^title: (.*)$/m.exec(readFileSync(new URL(name, folder), 'utf8'))?.[1] ?? [],
+  (name) => /^# (.*)$/m.exec(readFileSync(new URL(name, folder), 'utf8'))?.[1] ?? [],
 );
 
 /** lessons.test.ts solves all exercises. Real nodes and the playground repeat these. */
@@ -42,21 +42,27 @@ export async function followTour(page: Page | Frame): Promise<string[]> {
 export async function solveExercise(page: Page | Frame, title: string, shell: Shell): Promise<void> {
   await page.getByRole('button', { name: title }).click();
   await page.getByText('Not yet.').waitFor();
-  const look = (await page.getByLabel('First command').locator('code').textContent())!;
+  const look = (await page.getByLabel('Command', { exact: true }).locator('code').textContent())!;
   for (const name of ['Give me a hint', 'Another hint', 'Show the solution'])
     await clickInWindow(page.getByRole('button', { name }));
-  const solution = (await page.getByLabel('Solution').locator('code').textContent())!;
+  const solution = (await page.getByLabel('Solution').locator('pre code').textContent())!;
   const namespace = /-n (\S+)/.exec(look)![1]!;
   // The fault must show before the repair. Exercises about permissions and connections have healthy pods.
   const hasHealthyPods = /policy|role/.test(look);
   if (hasHealthyPods) await shell(`kubectl -n ${namespace} rollout status deployment/toy-shop`);
   else await eventually(async () => expect(await shell(`kubectl why -n ${namespace} || true`)).toContain('toy-'));
   await eventually(async () => expect(await shell(look)).not.toBe(''));
-  expect(await page.getByText('Repaired.').count()).toBe(0);
+  expect(await page.getByText('Done.').count()).toBe(0);
   await shell(solution);
-  await page.getByText('Repaired.').waitFor();
+  await page.getByText('Done.').waitFor();
   await clickInWindow(page.getByRole('button', { name: 'Clean up' }));
   await page.getByRole('button', { name: title }).getByText('Solved').waitFor();
+}
+
+/** Opens a lesson in the list of the lessons, as from a file. */
+export async function openLessonFile(page: Page | Frame, text: string): Promise<void> {
+  const file = { name: 'lesson.md', mimeType: 'text/markdown', buffer: Buffer.from(text) };
+  await page.locator('input[type=file]:enabled').setInputFiles(file);
 }
 
 /** Clicks a button that must be visible without scrolling. */

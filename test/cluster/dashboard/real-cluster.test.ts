@@ -2,10 +2,11 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { exampleLesson } from '../../harness/example-lesson.ts';
 import { down, get, up } from '../../harness/hosts/one-host.ts';
 import { kubectl } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
-import { repeatedExercises, solveExercise, takeTour } from './lessons.ts';
+import { openLessonFile, repeatedExercises, solveExercise, takeTour } from './lessons.ts';
 import { type DashboardProcess, openPage, runDashboard, startBrowser } from '../../harness/open-page.ts';
 import { shellFor } from './play.ts';
 
@@ -42,6 +43,14 @@ test('the tour shows the messages up to those of kube-proxy', async () => {
 test.for(repeatedExercises)('the solution of "%s" repairs the fault', async (title) => {
   await removeLessons();
   await solveExercise(await open('/exercises'), title, shellFor(kubeconfig));
+});
+
+test('a lesson from a file does not start', async () => {
+  await removeLessons();
+  const page = await open('/lessons');
+  await openLessonFile(page, exampleLesson);
+  await page.getByRole('alert').getByText('Needs the simulated cluster').waitFor();
+  expect(await ok(kubectl, ['get', 'namespaces'])).not.toContain('exercise-');
 });
 
 test('the picture shows a rollout, and the pods have logs and a shell', async () => {

@@ -2,7 +2,6 @@
 import GithubSlugger from 'github-slugger';
 import MarkdownIt, { type Token } from 'markdown-it';
 
-
 /** A part of a page. Lists and quotes are replaced by their content. */
 export type Element = Fence | Prose;
 

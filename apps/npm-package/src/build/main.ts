@@ -26,12 +26,18 @@ rmSync(dist, { recursive: true, force: true });
 mkdirSync(dist);
 await Promise.all([
   // classic-level has prebuilt binaries for every platform, so npm installs it as a dependency.
-  bundlePrograms(join(dist, 'lib'), { modules: { ...modules, lesson: programPath('lesson') }, external: ['classic-level'] }),
+  bundlePrograms(join(dist, 'lib'), {
+    modules: { ...modules, lesson: programPath('lesson') },
+    external: ['classic-level'],
+  }),
   writeDeclarations({ root, modules: Object.values(modules), folder: join(dist, 'types') }),
 ]);
 const playground = Array.from(await buildPlayground(), ([path, content]) => [path, Buffer.from(content)] as const);
 // With a fixed time, the same sources give the same bytes.
-writeFileSync(join(dist, 'playground.zip'), zipSync(Object.fromEntries(playground), { level: 9, mtime: '2000-01-01T12:00' }));
+writeFileSync(
+  join(dist, 'playground.zip'),
+  zipSync(Object.fromEntries(playground), { level: 9, mtime: '2000-01-01T12:00' }),
+);
 copyDeployFiles(join(dist, 'deploy'));
 cpSync(join(sources, 'runtime'), dist, { recursive: true, filter: (path) => !path.endsWith('.test.ts') });
 chmodSync(join(dist, 'bin/wherry.cjs'), 0o755);

@@ -39,4 +39,3 @@ async function write(files: Files, folder: string, name: string): Promise<void> 
     await writeFile(join(folder, path), content);
   }
 }
-

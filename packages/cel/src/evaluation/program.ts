@@ -4,6 +4,9 @@ import { CpuLimitError, limitCpuTime } from '../limits/cpu-limit.ts';
 import { Compiler, type StructFactory } from './compiler.ts';
 import { endTimeSlice, EvaluationPause, newEvaluationState, type TimeSlices } from './state.ts';
 
+/** The types for browsers lack this setting of V8. */
+const errorSettings = Error as unknown as { stackTraceLimit: number };
+
 export interface EvaluationResult {
   /** The cost of the evaluation, even if it has failed. */
   readonly cost: number;
@@ -29,9 +32,9 @@ export function createProgram(checked: CheckedExpression, createStruct: StructFa
   const run = new Compiler(checked, createStruct).compile(checked.root);
   return (variables, limit, slices) => {
     const state = newEvaluationState(variables, limit, slices);
-    const { stackTraceLimit } = Error;
+    const { stackTraceLimit } = errorSettings;
     // An expression can ignore many errors, and their stack traces would take most of the time.
-    Error.stackTraceLimit = 0;
+    errorSettings.stackTraceLimit = 0;
     try {
       // The cost cannot end a call that has begun, such as a comparison.
       return { value: limitCpuTime('the expression', () => run(state)), cost: state.cost };
@@ -46,7 +49,7 @@ export function createProgram(checked: CheckedExpression, createStruct: StructFa
       const { message } = error as Error;
       return { error: new EvaluationError(message, { cause: error }), cost: state.cost };
     } finally {
-      Error.stackTraceLimit = stackTraceLimit;
+      errorSettings.stackTraceLimit = stackTraceLimit;
     }
   };
 }

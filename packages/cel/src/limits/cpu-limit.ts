@@ -1,5 +1,17 @@
-import type { Context, Script } from 'node:vm';
 import { requestTooLarge, StatusError } from '@wherry/apimachinery';
+
+/** The parts of Node that a browser lacks. */
+interface NodeProcess {
+  threadCpuUsage?(): { user: number; system: number };
+  getBuiltinModule?(name: 'node:vm'): {
+    createContext(): Context;
+    Script: new (code: string) => Script;
+  };
+}
+type Context = Record<string, unknown>;
+type Script = { runInContext(context: Context, options: object): unknown };
+
+const node = (globalThis as { process?: NodeProcess }).process;
 
 /**
  * Maximum CPU time of a step whose work is the product of two inputs, such as a schema and an object. No limit for
@@ -40,7 +52,7 @@ export function checkCpuTime(): void {
   running.checkAtMs = performance.now() + leftMs;
 }
 
-const vm = globalThis.process?.getBuiltinModule?.('node:vm');
+const vm = node?.getBuiltinModule?.('node:vm');
 let sandbox: { readonly script: Script; readonly context: Context } | undefined;
 
 /** The timer of V8 measures the clock. On a busy host, a step that has had less CPU time than this starts again. */
@@ -62,7 +74,7 @@ export function interruptAfterCpuTime<T>(step: string, run: () => T): T {
     try {
       return script.runInContext(context, { timeout: Math.round(timeout), displayErrors: false }) as T;
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+      if ((error as { code?: string }).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
     } finally {
       context['run'] = undefined;
     }
@@ -74,7 +86,7 @@ export function interruptAfterCpuTime<T>(step: string, run: () => T): T {
 /** Returns the CPU time of this thread. It does not depend on other processes. */
 export function cpuTimeMs(): number {
   // A browser does not reveal CPU time, so the limits there count all time.
-  if (globalThis.process?.threadCpuUsage === undefined) return performance.now();
-  const { user, system } = process.threadCpuUsage();
+  if (node?.threadCpuUsage === undefined) return performance.now();
+  const { user, system } = node.threadCpuUsage();
   return (user + system) / 1000;
 }

@@ -10,7 +10,7 @@ test('the first way in is the tour', async () => {
 
 test.for(repeatedExercises)('the terminal solves "%s"', async (title) => {
   const tab = await openTab('');
-  await tab.click('Solve an exercise');
+  await tab.click('Take a lesson');
   await solveExercise(await tab.dashboard(), title, tab.run);
   expect(await tab.page.getByRole('alert').textContent()).toBe('');
 });
@@ -20,17 +20,18 @@ test('an exercise sets the namespace, keeps its task in view, runs its solution,
   await tab.run('kubectl config set-context --current --namespace=kube-public');
   const view = tab.page.frameLocator('iframe');
   await view.getByRole('button', { name: /PVC Pending.*Intermediate/ }).click();
-  await view.getByRole('button', { name: 'Give up' }).click();
+  for (const name of ['Give me a hint', 'Another hint', 'Show the solution'])
+    await view.getByRole('button', { name }).click();
   await tab.sees('kubectl get pods', 'toy-shop');
   await tab.show('/nodes');
   await tab.page.reload();
   await view.getByLabel('Your task').getByText('needs a volume for its data').waitFor();
-  await view.getByRole('link', { name: 'Back to the exercise' }).click();
+  await view.getByRole('link', { name: 'Back to the lesson' }).click();
   await view.getByText('punched-tape, which does not exist').waitFor();
   await tab.paste('kubectl get pods -w\n');
   await tab.shows('Pending');
-  await view.getByRole('button', { name: 'Run', exact: true }).click();
-  await view.getByText('Repaired.').waitFor();
+  await view.getByLabel('Solution').getByRole('button', { name: 'Run', exact: true }).click();
+  await view.getByText('Done.').waitFor();
   await view.getByRole('button', { name: 'Clean up' }).click();
   await tab.sees('kubectl get pods', 'in kube-public namespace');
 });
@@ -40,7 +41,7 @@ test('an exercise outlasts its Deployment, and ends with its namespace', async (
   await tab.click(/^Start$/);
   await (await tab.dashboard()).getByText('Not yet.').waitFor();
   await tab.run('kubectl delete deployment toy-shop');
-  await (await tab.show('/nodes')).getByLabel('Your task').getByText('The Deployment is gone').waitFor();
+  await (await tab.show('/nodes')).getByLabel('Your task').getByText('Not yet.').waitFor();
   await tab.run('kubectl delete namespace -l dashboard.wherry.io/lesson --wait=false');
   await tab.page.reload();
   await tab.sees('kubectl get pods', 'in default namespace');

@@ -36,15 +36,15 @@ test('a shared link shows its manifests before it applies them, and markup stays
   await view.getByText(markup, { exact: true }).waitFor();
 });
 
-test("a teacher's own exercise starts from a link, and survives a reload", async () => {
-  const file = readFileSync(`${checkoutRoot}apps/dashboard/page/tour/exercises/crash.yaml`, 'utf8');
+test('an exercise in YAML starts from a link, and survives a reload', async () => {
+  const file = readFileSync(`${checkoutRoot}apps/dashboard/page/lessons/format/testing/exercise-0.4.yaml`, 'utf8');
   const tab = await openTab(linkOf(file.replace(/^title: .*/, `title: ${markup}`)));
   await tab.page.getByText(markup, { exact: true }).waitFor();
   await tab.click(/^Start$/);
   await (await tab.dashboard()).getByRole('heading', { name: markup }).waitFor();
   await tab.page.reload();
   await tab.run('kubectl -n $(kubectl get ns | grep -o "exercise-[a-z0-9]*") set env deploy/toy-shop DATABASE_URL=x');
-  await (await tab.dashboard()).getByText('Repaired.').waitFor();
+  await (await tab.dashboard()).getByText('Done.').waitFor();
 });
 
 test('a bad link has a message, and leaves a working page', async () => {
@@ -53,7 +53,7 @@ test('a bad link has a message, and leaves a working page', async () => {
   for (const [fragment, message] of [
     [linkOf(manifests).slice(0, -20), 'damaged or incomplete'],
     [linkOf(' '.repeat(20 << 20)), 'at most 128 KiB'],
-    ['#exercise=../../index', 'The exercises are called'],
+    ['#exercise=../../index', 'The lessons are called'],
     [`#yaml=${'A'.repeat(400_000)}`, 'at most 128 KiB'],
     [linkOf('title: { type: img }\ntask: a'), 'needs a text in "title"'],
   ] as const) {

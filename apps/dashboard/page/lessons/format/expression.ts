@@ -64,7 +64,8 @@ export function compileCheck(text: string): CheckExpression {
     const { value, error } = await evaluate(() => run({ now }, maxCost), facts);
     if (typeof value === 'boolean') return { holds: value };
     if (error === undefined) throw new ExpressionError('the result must be true or false');
-    if (error instanceof CostLimitError) throw new ExpressionError(`it exceeds the cost limit of ${maxCost}`, { isOverLimit: true });
+    if (error instanceof CostLimitError)
+      throw new ExpressionError(`it exceeds the cost limit of ${maxCost}`, { isOverLimit: true });
     if (missingPattern.test(error.message)) return { holds: false, missing: error.message };
     throw new ExpressionError(error.message.slice(0, 200));
   };
@@ -84,8 +85,8 @@ async function evaluate(run: () => EvaluationResult, facts: Facts): Promise<Eval
     const result = run();
     const [question] = open;
     if (question === undefined || result.error instanceof CostLimitError) return result;
-    const [name, first = '', second = '', third = ''] = question;
-    answers.set(JSON.stringify(question), toCel(await facts[name](first, second, third)));
+    const [name, ...args] = question;
+    answers.set(JSON.stringify(question), toCel(await facts[name](...(args as [string, string, string]))));
   }
   throw new ExpressionError(`it needs more than ${maxQuestions} requests`, { isOverLimit: true });
 }

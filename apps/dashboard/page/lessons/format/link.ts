@@ -18,7 +18,9 @@ export function formatOfLink(fragment: string): LinkFormat {
 export async function readLessonLink(link: string): Promise<string> {
   const fragment = link.trim().replace(/^[^#]*/, '');
   if (formatOfLink(fragment) === 'markdown') return unpackLink(fragment);
-  throw new Error(`The link carries no lesson: it has no "${prefixes.markdown}". If it leads to a file, save that file and open it.`);
+  throw new Error(
+    `The link carries no lesson: it has no "${prefixes.markdown}". If it leads to a file, save that file and open it.`,
+  );
 }
 
 /** Returns a fragment with the text, in gzip and base64url. @throws {Error} if it is too large */

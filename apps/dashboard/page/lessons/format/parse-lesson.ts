@@ -20,7 +20,9 @@ export function parseLesson(id: string, file: string): Lesson {
   const text = file.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
   const [frontMatter = '', yaml = ''] = /^---[ \t]*\n([^]*?)^---[ \t]*$/my.exec(text) ?? [];
   // Empty lines in place of the front matter keep the numbers of the other lines.
-  const [before, head, ...sections] = readSections(frontMatter.replaceAll(/[^\n]/g, '') + text.slice(frontMatter.length));
+  const [before, head, ...sections] = readSections(
+    frontMatter.replaceAll(/[^\n]/g, '') + text.slice(frontMatter.length),
+  );
   if (head?.level !== 1 || before!.content.length > 0 || head.title === '')
     throw new LessonError(frontMatter.split('\n').length, 'a lesson begins with its title, such as "# My first pod".');
   for (const { content } of [head, ...sections]) checkCommands(content);
@@ -111,7 +113,10 @@ function parseStep([{ title, line, content: text }, ...sections]: Chapter): Step
     /^(hint|solution|check)s?(?: \d+)?$/.exec(section.title.toLowerCase())?.[1];
   const unknown = sections.find((section) => kindOf(section) === undefined);
   if (unknown !== undefined)
-    throw new LessonError(unknown.line, 'a step has only "### Hint", "### Solution" and "### Check". Use "#### " here.');
+    throw new LessonError(
+      unknown.line,
+      'a step has only "### Hint", "### Solution" and "### Check". Use "#### " here.',
+    );
   const contentsOf = (kind: string): Content[][] =>
     sections.filter((section) => kindOf(section) === kind).map(({ content }) => content);
   const solution = contentsOf('solution').flat();

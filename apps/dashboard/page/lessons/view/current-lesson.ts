@@ -60,7 +60,8 @@ export function CurrentLesson(props: Props): VNode {
 /** Explains where the commands run. */
 function Place({ lesson, namespace }: Running): VNode {
   const objects = html`<a href=${linkTo('/objects/core/v1/pods', { namespace })}>its objects</a>`;
-  if (host.terminal) return html`<p class="muted">The terminal now uses the namespace ${namespace}. See ${objects}.</p>`;
+  if (host.terminal)
+    return html`<p class="muted">The terminal now uses the namespace ${namespace}. See ${objects}.</p>`;
   const commands = lesson.steps.flatMap(({ text, solution }) => commandsOf([...text, ...solution]));
   const namesNamespace = commands.every(({ text }) => text.includes('$NAMESPACE'));
   const selection = `kubectl config set-context --current --namespace=${namespace}`;

@@ -14,7 +14,9 @@ export function LessonText({ content, ...running }: Running & { readonly content
 
 export function Command({ text, canCopy }: { readonly text: string; readonly canCopy: boolean }): VNode {
   const { terminal } = host;
-  const run = terminal && html`<button class="button" title="Run in the terminal" onClick=${() => terminal.run(text)}>Run</button>`;
+  const run =
+    terminal &&
+    html`<button class="button" title="Run in the terminal" onClick=${() => terminal.run(text)}>Run</button>`;
   return html`<div class="lesson-command" role="group" aria-label="Command">
     <pre><code>${text}</code></pre>
     ${isTypable(text) && html`<div>${run}${canCopy && html`<${CopyButton} command=${text} />`}</div>`}

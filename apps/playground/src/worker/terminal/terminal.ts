@@ -86,7 +86,11 @@ export class Terminal {
         bytes = (bytes + more).slice(-maxOutputBytes);
       },
     };
-    const exitCode = await this.#run(['bash', '-ec', script], environment, { stdout: output, stderr: output, tty: false });
+    const exitCode = await this.#run(['bash', '-ec', script], environment, {
+      stdout: output,
+      stderr: output,
+      tty: false,
+    });
     return { exitCode, output: Buffer.from(bytes, 'latin1').toString() };
   }
 

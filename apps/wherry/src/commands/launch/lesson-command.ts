@@ -4,7 +4,16 @@ import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { join } from 'node:path';
 import { installationFolder, isBundle, programPath } from '@wherry/bundle/program-path';
-import { bool, CliError, defineCommand, SilentExit, int, UsageError, type CommandSpec, type Io } from '@wherry/command-line';
+import {
+  bool,
+  CliError,
+  defineCommand,
+  SilentExit,
+  int,
+  UsageError,
+  type CommandSpec,
+  type Io,
+} from '@wherry/command-line';
 import { openBrowser } from './start-dashboard.ts';
 
 const openCommand = defineCommand({
@@ -73,7 +82,9 @@ async function runProgram(request: object, io: Io, onLine: (line: string) => voi
 /** Hosts do without the playground, and a clone needs its development dependencies to build it. */
 function requireProgram(): void {
   if (!existsSync(programPath('lesson')))
-    throw new CliError('this installation is for hosts, and has no playground. Use the npm package or a clone of Wherry');
+    throw new CliError(
+      'this installation is for hosts, and has no playground. Use the npm package or a clone of Wherry',
+    );
   if (!isBundle && !existsSync(join(installationFolder(), 'node_modules/comlink')))
     throw new CliError('the playground needs more packages. Run "scripts/install" in the clone, and try again');
 }

@@ -53,6 +53,8 @@ export function checkCpuTime(): void {
 }
 
 const vm = node?.getBuiltinModule?.('node:vm');
+/** False in a browser. */
+export const canInterrupt: boolean = vm !== undefined;
 let sandbox: { readonly script: Script; readonly context: Context } | undefined;
 
 /** The timer of V8 measures the clock. On a busy host, a step that has had less CPU time than this starts again. */

@@ -1,11 +1,13 @@
 import { RE2JS } from 're2js';
-import { interruptAfterCpuTime } from './cpu-limit.ts';
+import { canInterrupt, CpuLimitError, interruptAfterCpuTime } from './cpu-limit.ts';
 
 /**
  * Matching needs at most the length of the text times the size of the compiled pattern in steps. Up to this number, it
  * takes a few milliseconds and needs no timer.
  */
 const shortMatchSteps = 200_000;
+/** A browser cannot end a search, so it starts none that could take more than a few seconds. */
+const maxUninterruptedSteps = 20_000_000;
 /** Compiling a pattern up to this length is fast, unless it has a large count of repetitions. */
 const shortPattern = 256;
 
@@ -58,6 +60,7 @@ export function withPattern<T>(pattern: string, text: string, search: (compiled:
   // The library keeps up to one state for each character, with up to one number for each instruction.
   charge(pattern, Math.min(4 * steps + bytesPerState * text.length, maxStateBytes - (cache.get(pattern)?.bytes ?? 0)));
   if (steps <= shortMatchSteps) return search(compiled);
+  if (!canInterrupt && steps > maxUninterruptedSteps) throw new CpuLimitError('matching the pattern');
   // An interrupted search can leave the states incomplete, so the pattern returns to the cache only after a whole one.
   const entry = cache.get(pattern);
   remove(pattern);

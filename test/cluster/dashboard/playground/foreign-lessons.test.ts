@@ -65,7 +65,7 @@ test('a bad lesson has a message with its line or limit, and leaves a working pa
     await view.getByRole('alert').getByText(message).waitFor();
   }
   await tab.sees('kubectl get namespaces | grep -c exercise- || true', /^0$/);
-  const slowMatch = `['${'a'.repeat(60_000)}'].all(text, text.matches('${'[a-z]{1000}'.repeat(2_000)}'))`;
+  const slowMatch = `['${'a'.repeat(60_000)}'].all(text, text.matches('${'[a-z]{1000}'.repeat(50)}'))`;
   for (const expression of [endlessExpression, slowMatch]) {
     await openLessonFile(view, exampleLesson.replace(exampleExpression, expression));
     await view.getByText('The check in line 35 of the lesson is wrong').waitFor();

@@ -78,7 +78,7 @@ export const clusterSuites: readonly Suite[] = [
     name: 'play',
     level: 'all',
     minutes: 3,
-    files: 'test/cluster/play/{tutorials,bad-input,fields,images,courses,runtime-contract,stopping}.test.ts',
+    files: 'test/cluster/play/{tutorials,bad-input,fields,images,courses,ingress,runtime-contract,stopping}.test.ts',
     covers: ['apps/standalone', 'deploy/simulated-images.yaml'],
     withoutRoot: true,
     programs: ['kubectl-1.36', 'script:bsdutils'],

@@ -12,7 +12,7 @@ import type { AuthorizerLink } from './access/authorization/authorizer-chain.ts'
 import type { Access } from './access/external/open-access.ts';
 import { AdmissionDurations } from './admission/durations.ts';
 import type { AdmissionManifests } from './admission/manifests/open-manifests.ts';
-import type { ServerRegistry } from './admission/plugin.ts';
+import type { AdmissionPlugin, ServerRegistry } from './admission/plugin.ts';
 import { selectAdmissionPlugins } from './admission/plugins.ts';
 import { createStorageEncoding } from './cache/entry.ts';
 import { CacheHub } from './cache/hub.ts';
@@ -59,6 +59,7 @@ export function registryFromOptions(
     authentication: { ...completeAuthenticationOptions(options), ...access.authentication },
     enableAdmissionPlugins: options.enableAdmissionPlugins,
     disableAdmissionPlugins: options.disableAdmissionPlugins,
+    warningsForObject: options.warningsForObject,
     admissionManifests,
     authorizers: access.authorizers,
     now: options.now,
@@ -87,6 +88,7 @@ interface RegistryOptions {
   authentication: AuthenticationOptions & ExternalAuthentication;
   enableAdmissionPlugins: readonly string[];
   disableAdmissionPlugins: readonly string[];
+  warningsForObject: ApiserverOptions['warningsForObject'];
   admissionManifests: AdmissionManifests | undefined;
   authorizers: readonly AuthorizerLink[];
   /**
@@ -147,7 +149,7 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
   return {
     hub,
     served,
-    admission: selectAdmissionPlugins(options),
+    admission: [...selectAdmissionPlugins(options), ...warningPlugins(options)],
     admissionManifests: options.admissionManifests,
     admissionDurations: new AdmissionDurations(),
     eventLeases,
@@ -183,4 +185,13 @@ export function storageOf(resource: Resource): { name: string; kind: string; api
   if (resource.kind === 'Event') return eventStorage;
   const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
   return { name, kind: resource.kind, apiVersion: apiVersionOf(resource) };
+}
+
+function warningPlugins({ warningsForObject }: RegistryOptions): AdmissionPlugin[] {
+  if (warningsForObject === undefined) return [];
+  const validate: AdmissionPlugin['validate'] = ({ served: { resource }, subresource, object, warn }) => {
+    if (object === undefined || subresource !== '') return;
+    for (const text of warningsForObject(`${resource.group}/${resource.plural}`, object)) warn?.(text);
+  };
+  return [{ name: 'ObjectWarnings', validate }];
 }

@@ -1,3 +1,4 @@
+import type { KubeObject } from '@wherry/apimachinery';
 import type { RequestListener } from 'node:http';
 import type { StoreIdentity } from '@wherry/apimachinery';
 import type { Health, Logger } from '@wherry/daemon';
@@ -105,6 +106,8 @@ export interface ApiserverOptions {
   now?: (() => number) | undefined;
   /** Returns a warning for an authorized request. Simulated clusters use it to explain the objects that they lack. */
   warningFor?: ((info: FaultRequest['info'], accept: string) => string | undefined) | undefined;
+  /** Returns warnings for an object that is created or updated. `resource` has the form `group/plural`. */
+  warningsForObject?: ((resource: string, object: KubeObject) => readonly string[]) | undefined;
   /** Injects faults, for tests of clients. */
   faults?: FaultInjector | undefined;
   /** Writes the audit log; undefined if there is none. The caller closes it after the apiserver. */

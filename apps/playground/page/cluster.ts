@@ -11,6 +11,7 @@ export const dataName = `wherry:${new URL('.', location.href).pathname}`;
 
 export const phase = createStore<'starting' | 'running' | 'moved' | 'resetting' | Error>('starting');
 export const aheadMs = createStore(0);
+export const stoppedParts = createStore<readonly string[]>([]);
 export const notices = createStore<readonly string[]>([]);
 
 const maxNotices = 3;
@@ -32,7 +33,13 @@ export function startWorker(): Worker {
 }
 
 export function startCluster(page: Pick<PageApi, 'print' | 'edit' | 'share'>): void {
-  const all: PageApi = { ...page, warn, setClock: (ms) => aheadMs.set(ms), moved: () => end('moved') };
+  const all: PageApi = {
+    ...page,
+    warn,
+    setClock: (ms) => aheadMs.set(ms),
+    setStopped: (parts) => stoppedParts.set(parts),
+    moved: () => end('moved'),
+  };
   cluster.start(dataName, proxy(all)).then(() => phase.set('running'), end);
 }
 

@@ -6,7 +6,7 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { parts } from '../src/worker/messages.ts';
-import { aheadMs, cluster, phase, warn } from './cluster.ts';
+import { aheadMs, cluster, phase, stoppedParts, warn } from './cluster.ts';
 import { confirmReset } from './dialogs.ts';
 import { chooseFiles } from './files.ts';
 
@@ -16,7 +16,7 @@ const manual = document.querySelector<HTMLLinkElement>('link[rel=help]');
 
 /** The menus that stop parts of the cluster, move its clock and reset it. */
 export function Controls({ onAbout }: { readonly onAbout: () => void }): VNode {
-  const [stopped, setStopped] = useState<readonly string[]>([]);
+  const stopped = useStore(stoppedParts);
   const [activity, setActivity] = useState<string>();
   const ahead = useStore(aheadMs);
   const disabledReason = useStore(phase) === 'running' ? activity : 'The cluster does not run';
@@ -37,7 +37,6 @@ export function Controls({ onAbout }: { readonly onAbout: () => void }): VNode {
     const label = isNode ? `${verb} ${part}` : `${verb} the ${part}`;
     return item(label, 'One moment', async () => {
       await cluster.setRunning(part, starts);
-      setStopped(starts ? stopped.filter((one) => one !== part) : [...stopped, part]);
       if (isNode && !starts) {
         showToast('The cluster notices after 40 s, and replaces the pods 5 minutes later. The clock can skip this.');
       }

@@ -1,6 +1,6 @@
 import type { CommandEntry, Io } from '@wherry/command-line';
 import { kubectlCommands } from '@wherry/kubectl';
-import { diagnosisGroup, explainCommands, withHistory } from '@wherry/api-commands';
+import { diagnosisGroup, explainCommands, simulateEntry, withHistory } from '@wherry/api-commands';
 
 type UngroupedEntry = Omit<CommandEntry, 'group'>;
 
@@ -10,6 +10,7 @@ const localCommands: readonly UngroupedEntry[] = [
     summary: 'Start a cluster with simulated nodes and its dashboard, without root or containers',
     load: async () => (await import('./commands/launch/play-command.ts')).playCommand,
   },
+  simulateEntry,
   {
     name: 'up',
     summary: 'Start a cluster on this host',

@@ -19,5 +19,16 @@ export const explainCommands: readonly CommandEntry[] = [
   },
 ].map((entry) => ({ ...entry, group: diagnosisGroup }));
 
+export const simulateEntry: CommandEntry = {
+  name: 'simulate',
+  group: 'Simulation Commands',
+  summary: 'Stop and start the scheduler, the controllers or a node of a simulated cluster',
+  load: async () => (await import('./simulate/simulate-command.ts')).simulateCommand,
+};
+
 /** The commands that need only an apiserver, and no host. */
-export const apiCommands: readonly CommandEntry[] = [...explainCommands, ...withHistory(kubectlCommands)];
+export const apiCommands: readonly CommandEntry[] = [
+  ...explainCommands,
+  simulateEntry,
+  ...withHistory(kubectlCommands),
+];

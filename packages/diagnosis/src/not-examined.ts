@@ -1,11 +1,12 @@
-import type { Pod, Service } from '@wherry/api';
+import type { Ingress, Pod, Service } from '@wherry/api';
+import { findUnsimulatedParts } from '@wherry/api/simulated-ingress';
 import type { KubeObject } from '@wherry/apimachinery';
 import { ClusterView } from './cluster-view.ts';
 import { keyOf, refOf, type ObjectRef } from './finding.ts';
-import { isSimulationNotice, logOf } from './logs.ts';
 import { hasSelector, podsOfService, portOfProbe, resolvePort, targetPortOf } from './network/services.ts';
 import { listeningPorts } from './network/stock-servers.ts';
 import { allContainers } from './repairs/pod-templates.ts';
+import { hasSimulatedIngress, isUnsimulatedContainer } from './simulation.ts';
 import type { Snapshot } from './snapshot.ts';
 import { listNames, titleOf } from './wording.ts';
 
@@ -22,7 +23,9 @@ export function describeNotExamined(snapshot: Snapshot, about?: ObjectRef): stri
   const services = view.list('Service').filter(hasSelector).filter(isAsked);
   const pods = new Set([...view.list('Pod').filter(isAsked), ...services.flatMap((one) => podsOfService(view, one))]);
   const containers = listNames([...new Set([...pods].flatMap((pod) => unsimulatedContainers(view, pod)))]);
-  const fields = listNames([...new Set([...pods].flatMap((pod) => unsimulatedFields(view, pod)))]);
+  const ofPods = new Set([...pods].flatMap((pod) => unsimulatedFields(view, pod)));
+  const ingresses = hasSimulatedIngress(view) ? view.list('Ingress').filter(isAsked) : [];
+  const fields = listNames([...ofPods, ...ingresses.flatMap(unsimulatedIngressParts)]);
   const ports = listNames([...new Set(services.flatMap((service) => unconfirmedPorts(view, service)))]);
   const parts: string[] = [];
   if (containers) parts.push(`programs that are not simulated, or only in part: ${containers}`);
@@ -31,12 +34,9 @@ export function describeNotExamined(snapshot: Snapshot, about?: ObjectRef): stri
   return parts;
 }
 
-/** Events expire, and only some logs are read, so both are searched. */
 function unsimulatedContainers(view: ClusterView, pod: Pod): string[] {
-  const hasEvent = (name: string) =>
-    view.lastEvent(pod, 'NotSimulated', ({ involvedObject: { fieldPath = '' } }) => fieldPath.endsWith(`{${name}}`));
   return allContainers(pod.spec)
-    .filter(({ name }) => hasEvent(name) ?? logOf(view, pod, name).some(isSimulationNotice))
+    .filter(({ name }) => isUnsimulatedContainer(view, pod, name))
     .map(({ name }) => `container ${name} of ${titleOf(view.topOf(pod))}`);
 }
 
@@ -44,6 +44,11 @@ function unsimulatedFields(view: ClusterView, pod: Pod): string[] {
   const event = view.lastEvent(pod, 'NotSimulated', ({ message = '' }) => fieldsNotice.test(message));
   const [, fields] = fieldsNotice.exec(event?.message ?? '') ?? [];
   return fields ? [`${titleOf(view.topOf(pod))} (${fields})`] : [];
+}
+
+function unsimulatedIngressParts(ingress: Ingress): string[] {
+  const parts = findUnsimulatedParts(ingress);
+  return parts.length > 0 ? [`${titleOf(ingress)} (${parts.join(', ')})`] : [];
 }
 
 /** A probe shows that a port is open. A containerPort does not. */

@@ -23,7 +23,13 @@ import { mountsBelow, unmount } from './disk/mounts.ts';
 import { PodPaths } from './disk/pod-paths.ts';
 import { labelSharedVolume } from './disk/selinux-labels.ts';
 import { bindSubPath, checkSubPath } from './disk/sub-path.ts';
-import { VolumeError, VolumePendingError, VolumeSetupError } from './disk/volume-error.ts';
+import {
+  noBlockModeMessage,
+  noPluginMessage,
+  VolumeError,
+  VolumePendingError,
+  VolumeSetupError,
+} from './disk/volume-error.ts';
 import { VolumeRecords } from './disk/volume-records.ts';
 import { downwardApiPlugin } from './downward-api.ts';
 import { emptyDirPlugin } from './empty-dir.ts';
@@ -185,8 +191,7 @@ export class VolumeManager {
     const plugin = this.#findPlugin(volume, claimed);
     if (plugin === undefined) throw unsupportedError(claimed?.spec ?? volume);
     const isBlock = claimed?.spec.volumeMode === 'Block';
-    if (isBlock && !plugin.supportsBlock)
-      throw new VolumeError(`a volume of type ${plugin.name} cannot have volumeMode Block`);
+    if (isBlock && !plugin.supportsBlock) throw new VolumeError(noBlockModeMessage(plugin.name));
     if (claimed !== undefined) checkVolumeMode(inputs.pod, volume.name, isBlock);
     const source = plugin.sourceOf(volume, claimed);
     const dir = this.dirs(inputs.pod).volume(plugin.name, volume.name);
@@ -334,7 +339,7 @@ const commonFields = new Set([
 
 function unsupportedError(source: Volume | PersistentVolume['spec']): VolumeError {
   const type = Object.keys(source).find((field) => field !== 'name' && !commonFields.has(field)) ?? 'unknown';
-  return new VolumeError(`no volume plugin matched: type ${type} is not supported`);
+  return new VolumeError(noPluginMessage(type));
 }
 
 function isUntypedHostPath(volume: Volume, claimed: PersistentVolume | undefined): boolean {

@@ -15,6 +15,7 @@ import { PodPaths } from '../volumes/disk/pod-paths.ts';
 import type { PendingSandbox } from './core/pending-sandbox.ts';
 import { setPodCgroup } from './pod-cgroup.ts';
 import type { PodHandle } from './pod-handle.ts';
+import { dynamicResourcesEvent } from './core/dynamic-resources.ts';
 import { checkSandboxSupport, runtimeHandlerOf, DynamicResourcesError } from './sandbox-support.ts';
 import { releaseAddresses } from './tear-down.ts';
 
@@ -147,9 +148,7 @@ function reportFailure(worker: PodHandle, pod: Pod, error: unknown): void {
 }
 
 function failureEvent(error: unknown): { reason: string; text: string } {
-  if (error instanceof DynamicResourcesError) {
-    return { reason: 'FailedPrepareDynamicResources', text: 'Failed to prepare dynamic resources' };
-  }
+  if (error instanceof DynamicResourcesError) return dynamicResourcesEvent;
   if (error instanceof NetworkNotReadyError) return { reason: 'NetworkNotReady', text: 'network is not ready' };
   return { reason: 'FailedCreatePodSandBox', text: 'Failed to create pod sandbox' };
 }

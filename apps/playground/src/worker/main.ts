@@ -1,5 +1,6 @@
 import '../node/globals.ts';
 import { basename } from 'node:path';
+import { RestClient } from '@wherry/client';
 import type { Cluster } from '@wherry/standalone/for-playground';
 import { expose } from 'comlink';
 import type { WorkerApi } from './messages.ts';
@@ -27,9 +28,10 @@ expose({
     terminal = new Terminal(cluster.clock, page);
   },
   async setRunning(part, isRunning) {
-    const verb = isRunning ? 'start' : 'stop';
-    if (part === 'scheduler' || part === 'controllers') await cluster.components[verb](part);
-    else await cluster.nodes[verb](part);
+    const { switchParts } = await import('@wherry/api-commands/switch-parts');
+    // Another name would be one more client in the live picture.
+    await using client = new RestClient({ ...cluster.config, userAgent: 'wherry-dashboard' });
+    await switchParts(client, isRunning ? 'start' : 'stop', [part]);
   },
   advanceClock: (durationMs) => cluster.clock.advance(durationMs),
   type: (keys) => terminal.type(keys),

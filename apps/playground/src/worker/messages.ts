@@ -41,6 +41,8 @@ export interface PageApi {
   share(text: string): Promise<void>;
   /** Reports the time by which the cluster's clock is ahead. */
   setClock(aheadMs: number): void;
+  /** Reports the parts that are stopped, at the start and after each change. */
+  setStopped(parts: readonly string[]): void;
   warn(message: string): void;
   /** Reports that another tab has taken the cluster over. */
   moved(): void;

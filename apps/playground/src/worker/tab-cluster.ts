@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { RestClient } from '@wherry/client';
 import {
+  Interactive,
   kubeconfigOf,
   laptopCapacity,
   startClusterWith,
@@ -27,6 +28,11 @@ export async function startTabCluster(database: string, page: PageApi): Promise<
   const { clock, dataDirectory, started } = await openSavedCluster(database, page);
   ensureFile(deployFile('simulated-images.yaml'), simulatedImages);
   const limits = new TabLimits((message) => page.warn(message));
+  const interactive = new Interactive({
+    ingressPorts: [80],
+    keepsStoppedParts: true,
+    onStoppedParts: (parts) => page.setStopped(parts),
+  });
   const cluster = await startClusterWith(
     {
       realistic: true,
@@ -42,7 +48,7 @@ export async function startTabCluster(database: string, page: PageApi): Promise<
         authentication: { ...apiserver.authentication, tokenFile: `${token},kubernetes-admin,admin,system:masters` },
       },
     },
-    { clock, credentials, storeOptions: { dataDirectory, limits: { quotaBytes: maxStoreBytes } } },
+    { clock, credentials, interactive, storeOptions: { dataDirectory, limits: { quotaBytes: maxStoreBytes } } },
   );
   // Another name would be one more client in the live picture.
   limits.client = new RestClient({ ...cluster.config, userAgent: 'wherry-dashboard' });

@@ -9,10 +9,15 @@ const componentObjects = new Map([
 
 /** Returns a warning for a request that looks for components which have objects only in a real cluster. */
 export function explainMissingComponents(info: FaultRequest['info'], accept: string): string | undefined {
-  const { verb, namespace, resource, name, labelSelector = '', fieldSelector } = info;
-  if (verb === 'create' && resource === 'ingresses') {
+  if (info.verb === 'create' && info.resource === 'ingresses') {
     return notSimulated('an Ingress controller', 'The Ingress gets no address and no requests.');
   }
+  return explainMissingPods(info, accept);
+}
+
+/** Like `explainMissingComponents`, for a cluster with an ingress controller. */
+export function explainMissingPods(info: FaultRequest['info'], accept: string): string | undefined {
+  const { verb, namespace, resource, name, labelSelector = '', fieldSelector } = info;
   if ((verb !== 'get' && verb !== 'list') || (namespace !== 'kube-system' && namespace !== '')) return undefined;
   if (dnsResources.includes(resource) && /\b(kube-dns|coredns)\b/.test(`${name} ${labelSelector}`)) {
     return 'DNS works in this cluster, but Wherry simulates it without a pod, a Service or a ConfigMap. Try "nslookup kubernetes.default.svc.cluster.local" in a pod.';

@@ -72,6 +72,7 @@ const apiserverRules: Record<keyof ApiserverOptions, Rule> = {
   tlsKey: 'string',
   waitForNewDefinitions: 'boolean',
   warningFor: 'function',
+  warningsForObject: 'function',
   withoutKubelets: 'boolean',
 };
 

@@ -32,10 +32,13 @@ export class RunningComponents implements Components, AsyncDisposable {
     this.#running.set(name, { stop, ended });
   }
 
-  /** Runs a component that `stop` and `start` accept. */
-  async runRestartable(name: string, prepare: () => Promise<Work>): Promise<void> {
+  /** Runs a component that `stop` and `start` accept. With `isStopped`, it waits for `start`. */
+  async runRestartable(name: string, prepare: () => Promise<Work>, isStopped = false): Promise<void> {
     this.#restartable.set(name, prepare);
-    this.run(name, await prepare());
+    if (!isStopped) return this.run(name, await prepare());
+    const stop = new AbortController();
+    stop.abort();
+    this.#running.set(name, { stop, ended: Promise.resolve() });
   }
 
   async start(name: string): Promise<void> {

@@ -35,7 +35,7 @@ export async function openPrograms(options: ClusterOptions, context: NodesContex
     ...context,
     serviceRanges: serviceRangesOf(options),
     images: programs === true ? [] : (programs.images ?? []),
-    preset: presetOf(options),
+    preset: context.preset ?? presetOf(options),
     folder: store === 'memory' ? undefined : join(store.path, volumesFolder),
     trace: (connection) => context.server.traceConnection(connection),
   });
@@ -70,6 +70,21 @@ export function runNodes(
   return nodes;
 }
 
+/** Adds the nodes of the options. The stopped ones keep their Node objects as they are. */
+export async function addNodes(
+  nodes: SimulatedNodes,
+  options: ClusterOptions,
+  stopped: readonly string[],
+): Promise<void> {
+  const names = nodeNames(options);
+  if (stopped.length === 0) return nodes.add(names, nodeOptions(options));
+  // The addresses of the nodes follow from their order.
+  for (const name of names) {
+    if (stopped.includes(name)) SimulatedNodes.adopt(nodes, { metadata: { name }, spec: {} }, false);
+    else await nodes.add([name], nodeOptions(options));
+  }
+}
+
 /** Nodes and pods have the families of the ranges for Services. */
 export function familiesOf(options: ClusterOptions): Families {
   return serviceRangesOf(options).map(familyOf);
@@ -79,7 +94,7 @@ export function nodeOptions({ nodes = 1 }: ClusterOptions): NodeOptions {
   return typeof nodes === 'number' ? { count: nodes } : nodes;
 }
 
-export function nodeNames(options: ClusterOptions): string[] {
+function nodeNames(options: ClusterOptions): string[] {
   const { count = 1, namePrefix = 'node-' } = nodeOptions(options);
   return Array.from({ length: count }, (_, index) => `${namePrefix}${index}`);
 }

@@ -8,17 +8,18 @@ import { createLogger, Health, type Logger, ZPages } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { openMemoryStore, openStore, type OpenStoreOptions, type Storage } from '@wherry/store';
 import { applyAddOnObjects } from '../add-ons/add-on-objects.ts';
-import { explainMissingComponents } from '../add-ons/missing-components.ts';
+import { explainMissingComponents, explainMissingPods } from '../add-ons/missing-components.ts';
 import { NodeServer } from '../add-ons/node-server.ts';
 import type { AutoscalerContext } from '../add-ons/vertical-autoscaler.ts';
 import { ClusterFaults, type Faults } from '../faults/faults.ts';
+import type { Interactive } from '../interactive/interactive.ts';
 import { apply, type ApplyOptions } from '../kit/apply.ts';
 import type { ManifestSource } from '../kit/read-manifests.ts';
 import { waitFor, type AbsenceCondition, type WaitCondition, type WaitOptions } from '../kit/wait-for.ts';
 import { advertisedAddress, isSimulatedAddress } from '../nodes/simulated-addresses.ts';
 import { MemoryNetwork } from '../memory-network.ts';
 import type { SimulatedNodes } from '../nodes/simulated-nodes.ts';
-import { type NodePreset, presetOf } from '../runtime/presets.ts';
+import { interactivePreset, type NodePreset, presetOf } from '../runtime/presets.ts';
 import { SimulatedClock, type ClusterClock } from '../time/cluster-clock.ts';
 import { createClusterIdleWaiter } from '../time/cluster-idle-waiter.ts';
 import { createAccess } from './access.ts';
@@ -34,7 +35,7 @@ import {
 import type { KubeconfigUser } from './kubeconfig.ts';
 import type { ClusterOptions } from './options.ts';
 import { prepareControllers, type ComponentContext } from './run-controllers.ts';
-import { familiesOf, lostAfterMs, nodeNames, nodeOptions, openPrograms, runNodes } from './run-nodes.ts';
+import { addNodes, familiesOf, lostAfterMs, nodeOptions, openPrograms, runNodes } from './run-nodes.ts';
 import { prepareScheduler } from './run-scheduler.ts';
 
 /** A running control plane in this process. */
@@ -99,6 +100,8 @@ interface ClusterParts {
   readonly clock?: SimulatedClock;
   /** Nodes with this preset check the configuration of pods and write events, but have no add-ons. */
   readonly nodePreset?: NodePreset;
+  /** The additions of plain `wherry play` and the playground. They need the option `lifelike`. */
+  readonly interactive?: Interactive | undefined;
   /** Ends an advance of the clock, which then has no time limit of its own. */
   readonly signal?: AbortSignal;
 }
@@ -106,7 +109,7 @@ interface ClusterParts {
 export async function startClusterWith(options: ClusterOptions, parts: ClusterParts = {}): Promise<Cluster> {
   await using resources = new AsyncDisposableStack();
   const log = options.log ?? silentLogger();
-  const { clock = new SimulatedClock() } = parts;
+  const { clock = new SimulatedClock(), interactive, nodePreset: preset = interactive && interactivePreset } = parts;
   const { credentials, storage } = await openState(options, parts, clock);
   if (parts.storage === undefined) resources.use(storage);
 
@@ -116,7 +119,7 @@ export async function startClusterWith(options: ClusterOptions, parts: ClusterPa
   const nodeServer = options.realistic ? resources.use(new NodeServer(clock)) : undefined;
   if (network) nodeServer?.listenInMemory(network);
   else await nodeServer?.listen(credentials);
-  const serverContext = { credentials, storage, tokenFile, log, clock, faults, nodeServer, network };
+  const serverContext = { credentials, storage, tokenFile, log, clock, faults, nodeServer, network, interactive };
   const server = await startServer(options, serverContext);
   resources.defer(() => server.close());
 
@@ -127,22 +130,27 @@ export async function startClusterWith(options: ClusterOptions, parts: ClusterPa
   const clients = { nodes: clientOf('nodes'), scheduler: clientOf('scheduler'), controllers: clientOf('controllers') };
   const autoscalerClient = options.verticalAutoscaler ? clientOf('vertical-autoscaler') : undefined;
 
-  const nodesContext = { client: clients.nodes, log, clock, server, nodeServer, preset: parts.nodePreset };
+  const nodesContext = { client: clients.nodes, log, clock, server, nodeServer, preset };
   // The programs end after the nodes, which would start new ones.
   const programs = resources.use(await openPrograms(options, nodesContext));
   const components = resources.use(new RunningComponents(log));
   const nodes = runNodes(options, nodesContext, programs, components);
   const { controllers = true } = options;
   const client = clientOf('admin');
+  const stoppedParts = (await interactive?.readStoppedParts(clients.nodes)) ?? [];
   await Promise.all([
-    nodes.add(nodeNames(options), nodeOptions(options)),
+    addNodes(nodes, options, stoppedParts),
     controllers && !parts.storage && ensureDefaultAccount(client),
     nodeServer && applyAddOnObjects(clients.nodes, { port: nodeServer.port, ca: credentials.servingCa }),
   ]);
 
   const startingComponents = new Set<string>();
   // Scheduler and controllers start last, because their initial lists would delay the first requests.
-  await startControlLoops(options, components, { clients, credentials, log, clock, startingComponents });
+  await startControlLoops(options, components, { clients, credentials, log, clock, startingComponents, stoppedParts });
+  if (interactive && programs) {
+    const running = { nodes, nodeShape: nodeOptions(options), components, startingComponents };
+    await interactive.start(stoppedParts, { ...nodesContext, ...running, network: programs.network });
+  }
   if (autoscalerClient !== undefined) {
     await startAutoscaler(options, components, { admin: client, client: autoscalerClient, credentials, clock, log });
   }
@@ -151,19 +159,22 @@ export async function startClusterWith(options: ClusterOptions, parts: ClusterPa
   resources.defer(() => faults.close());
 
   const activeResources = resources.move();
+  const access = { url: address.servers[0]!, ...createAccess(configOf('admin'), credentials, activeResources) };
+  return withMethods({ ...access, client, nodes, components, faults, clock }, activeResources);
+}
+
+function withMethods(
+  members: Omit<Cluster, 'apply' | 'waitFor' | 'stop' | typeof Symbol.asyncDispose>,
+  resources: AsyncDisposableStack,
+): Cluster {
+  const { client } = members;
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => {
-    stopped ??= activeResources.disposeAsync();
+    stopped ??= resources.disposeAsync();
     return stopped;
   };
   return {
-    url: address.servers[0]!,
-    ...createAccess(configOf('admin'), credentials, activeResources),
-    client,
-    nodes,
-    components,
-    faults,
-    clock,
+    ...members,
     apply: (sources, applyOptions) => apply(client, sources, applyOptions),
     waitFor: <T extends KubeObject>(resource: Resource<T>, wait: WaitOptions, condition: WaitCondition<T>) =>
       waitFor(client, resource, wait, condition),
@@ -188,22 +199,25 @@ async function openState(
 interface ControlLoopsContext extends Omit<ComponentContext, 'client'> {
   readonly clients: Readonly<Record<'scheduler' | 'controllers', RestClient>>;
   readonly credentials: ClusterCredentials;
+  readonly stoppedParts: readonly string[];
 }
 
 /** Starts the scheduler and the controllers, unless the options turn them off. */
 async function startControlLoops(
   options: ClusterOptions,
   components: RunningComponents,
-  { clients, credentials, ...shared }: ControlLoopsContext,
+  { clients, credentials, stoppedParts, ...shared }: ControlLoopsContext,
 ): Promise<void> {
   const { scheduler = true, controllers = true } = options;
   if (scheduler) {
     const context = { ...shared, client: clients.scheduler };
-    await components.runRestartable('scheduler', () => prepareScheduler(scheduler === true ? {} : scheduler, context));
+    const prepare = () => prepareScheduler(scheduler === true ? {} : scheduler, context);
+    await components.runRestartable('scheduler', prepare, stoppedParts.includes('scheduler'));
   }
   if (controllers) {
     const context = { ...shared, client: clients.controllers };
-    await components.runRestartable('controllers', async () => createControllers(options, credentials, context));
+    const prepare = async () => createControllers(options, credentials, context);
+    await components.runRestartable('controllers', prepare, stoppedParts.includes('controllers'));
   }
 }
 
@@ -284,10 +298,11 @@ interface ServerContext {
   readonly faults: ClusterFaults;
   readonly nodeServer: NodeServer | undefined;
   readonly network: MemoryNetwork | undefined;
+  readonly interactive: Interactive | undefined;
 }
 
 function startServer(options: ClusterOptions, context: ServerContext): Promise<Apiserver> {
-  const { credentials, storage, tokenFile, log, clock, faults, nodeServer } = context;
+  const { credentials, storage, tokenFile, log, clock, faults, nodeServer, interactive } = context;
   const serviceAccounts = readServiceAccountKeys({
     issuers: ['https://kubernetes.default.svc.cluster.local'],
     signingKey: credentials.serviceAccountKey,
@@ -327,6 +342,7 @@ function startServer(options: ClusterOptions, context: ServerContext): Promise<A
       kubelet: { ...credentials.frontProxy.client, ca: credentials.servingCa },
     }),
     warningFor: presetOf(options).explainsMissingComponents ? explainMissingComponents : undefined,
+    ...(interactive && { warningFor: explainMissingPods, warningsForObject: interactive.warningsForObject }),
     waitForNewDefinitions: true,
     shutdownGraceMs: 1_000,
     now: () => clock.epochMs(),

@@ -5,11 +5,9 @@ import type { Service } from '@wherry/api';
 import { runWorkers, WorkQueue, type EventRecorder } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import { toStream } from './entrances.ts';
+import { LoopbackClients, loopbackHost as host } from './loopback-clients.ts';
 import type { SimulatedNetwork } from './simulated-network.ts';
 
-const host = '127.0.0.1';
-const maxConnections = 256;
-const idleMs = 60_000;
 const retryMs = 2_000;
 
 /** Opens the TCP NodePorts of all Services on 127.0.0.1, until the signal aborts. */
@@ -24,7 +22,7 @@ export async function serveNodePorts(
   const queue = new WorkQueue({});
   const servers = new Map<number, Server>();
   const reported = new WeakSet<Service>();
-  const clients = new Set<Socket>();
+  const clients = new LoopbackClients();
   const enqueue = (...versions: Service[]): void => {
     for (const port of versions.flatMap(nodePortsOf)) queue.add(String(port));
   };
@@ -32,13 +30,8 @@ export async function serveNodePorts(
   const serviceOf = (port: number) => services.store.list().find((one) => nodePortsOf(one).includes(port));
 
   const accept = (client: Socket, port: number): void => {
+    if (!clients.admit(client)) return;
     const close = (): void => void client.destroy();
-    if (clients.size >= maxConnections) return close();
-    clients.add(client);
-    client
-      .setTimeout(idleMs, close)
-      .on('error', close)
-      .once('close', () => clients.delete(client));
     const loopback = serviceOf(port)?.spec.ipFamilies?.[0] === 'IPv6' ? '::1' : host;
     const connection = network.connect(undefined, loopback, port);
     if (connection === 'dropped') client.resume().once('end', close);
@@ -75,7 +68,7 @@ export async function serveNodePorts(
 
   await runWorkers(queue, 1, sync, signal, (key, error) => log.warn({ key, err: error }, 'node port not opened'));
   queue.shutDown();
-  for (const client of clients) client.destroy();
+  clients.closeAll();
   await Promise.all([...servers.values()].map((server) => once(server.close(), 'close')));
 }
 

@@ -1,5 +1,6 @@
 import { endpointSlices, namespaces, networkPolicies, nodes, services } from '@wherry/api';
 import type { EndpointSlice, Namespace, NetworkPolicy, Node, Service } from '@wherry/api';
+import { simulatedIngressPod } from '@wherry/api/simulated-ingress';
 import {
   cidrContains,
   familyOf,
@@ -15,7 +16,7 @@ import type { TraceConnection } from '@wherry/client/trace';
 import { sliceIndexers } from '@wherry/kube-proxy/model';
 import { hostPorts } from '@wherry/kubelet/container-core';
 import { isBetweenPodAndItsNode } from '@wherry/network-policy';
-import type { Network, NetworkFailure, Socket } from '@wherry/shell';
+import { socketPair, type Network, type NetworkFailure, type Socket } from '@wherry/shell';
 import { addressIn } from '../nodes/families.ts';
 import { advertisedAddress, isInSimulatedRange } from '../nodes/simulated-addresses.ts';
 import { Balancer } from './balancer.ts';
@@ -30,7 +31,9 @@ export interface NetworkContext {
   trace(connection: Trace): void;
 }
 
-type Trace = Omit<TraceConnection, 'type' | 'time'>;
+export type Trace = Omit<TraceConnection, 'type' | 'time'>;
+/** A client, and the address to which it has connected. */
+export type Arrival = Pick<Trace, 'from' | 'dnsName' | 'address' | 'port'>;
 
 /** The result `unknown` means that the program at the other end is not simulated. */
 export type Connection = Socket | NetworkFailure | 'unknown';
@@ -44,6 +47,11 @@ interface Route {
   readonly reason?: string;
 }
 
+/** Pods reach the ingress controller at this port of each node. */
+const ingressNodePort = 80;
+/** The address follows that of the DNS server. */
+const ingressPodIP = '10.127.255.11';
+
 /** Connects simulated pods with each other. A connection is a pair of queues in memory, and never a real socket. */
 export class SimulatedNetwork {
   readonly informers: {
@@ -54,6 +62,8 @@ export class SimulatedNetwork {
     readonly policies: Informer<NetworkPolicy>;
   };
   readonly names: NameServer;
+  /** The ingress controller, if the cluster has one. */
+  ingress: { accept(socket: Socket, arrival: Arrival, clientAddress: string): void } | undefined;
   readonly #context: NetworkContext;
   readonly #serviceRanges: readonly Cidr[];
   readonly #balancer: Balancer;
@@ -119,27 +129,47 @@ export class SimulatedNetwork {
 
   /** Opens a TCP connection. Without `from`, it comes from the user's machine. */
   connect(from: Sandbox | undefined, address: string, port: number, dnsName?: string): Connection {
-    const { packet, service, failure, stoppedAt, reason } = this.#route(from, address, 'tcp', port);
+    const route = this.#route(from, address, 'tcp', port);
+    const { packet, service, failure } = route;
     if (failure === 'outside') return failure;
     if (isLoopback(packet.to)) return from?.accept(packet.to, port, packet.to) ?? 'refused';
-    let [to] = this.#at(packet.to);
-    let result: Connection = failure ?? (this.#isSystem(packet.to) ? 'unknown' : 'refused');
-    // If several pods share an address, the first one with an open port receives the connection.
-    for (const sandbox of this.#at(packet.to)) {
-      if (failure || result !== 'refused') break;
-      to = sandbox;
-      result = sandbox.accept(packet.to, packet.port, packet.from);
+    const arrival = { from: from && traced(from), dnsName, address, port };
+    const { connection, to } = this.#deliver(route);
+    const isForIngress = failure === undefined && packet.port === ingressNodePort && this.#nodeAt(packet.to);
+    if (connection === 'refused' && isForIngress && this.ingress) {
+      const [client, server] = socketPair();
+      this.ingress.accept(server, arrival, packet.from);
+      return client;
     }
-    const ends = { from: from && traced(from), to: to && traced(to) };
-    this.#trace(result, { ...ends, service, dnsName, address, port, stoppedAt, reason }, packet.port);
-    return result;
+    this.trace(withResult({ ...arrival, to, service }, connection, route));
+    return connection;
+  }
+
+  /** Opens the connection of the ingress controller to an endpoint, and completes the trace of its request. */
+  connectFromIngress(
+    address: string,
+    port: number,
+    fields: Omit<Trace, 'outcome'>,
+  ): { connection: Connection; reason?: string | undefined } {
+    const from = addressIn(familyOf(address), ingressPodIP);
+    const route = this.#checkWay({ packet: { from, to: address, protocol: 'tcp', port } }, undefined);
+    if (route.failure === 'outside') return { connection: route.failure };
+    const { connection, to } = this.#deliver(route);
+    const trace = withResult({ ...fields, to }, connection, route);
+    this.trace(trace);
+    return { connection, reason: trace.reason };
+  }
+
+  trace(connection: Trace): void {
+    this.#context.trace(connection);
   }
 
   /** Opens the connection of a port-forward, which begins inside the pod and passes no policy. */
   forward(to: Sandbox, port: number): Connection {
     const address = '127.0.0.1';
     const result = to.accept(address, port, address);
-    this.#trace(result, { to: traced(to), address, port }, port);
+    const packet = { from: address, to: address, protocol: 'tcp', port } as const;
+    this.trace(withResult({ to: traced(to), address, port }, result, { packet }));
     return result;
   }
 
@@ -154,7 +184,24 @@ export class SimulatedNetwork {
     if (ip && source && isLoopback(sent.to)) return { packet: sent };
     if (ip === undefined || from === undefined) return { packet: sent, failure: 'outside' };
     const route = this.#translate(sent, source);
-    if (route.failure !== undefined) return route;
+    return route.failure === undefined ? this.#checkWay(route, source) : route;
+  }
+
+  /** Hands a connection to the pod at the end of its route. */
+  #deliver({ packet, failure }: Route): { connection: Connection; to: Trace['to'] } {
+    let [to] = this.#at(packet.to);
+    let connection: Connection = failure ?? (this.#isSystem(packet.to) ? 'unknown' : 'refused');
+    // If several pods share an address, the first one with an open port receives the connection.
+    for (const sandbox of this.#at(packet.to)) {
+      if (failure || connection !== 'refused') break;
+      to = sandbox;
+      connection = sandbox.accept(packet.to, packet.port, packet.from);
+    }
+    return { connection, to: to && traced(to) };
+  }
+
+  /** Adds a failure to the route if its packet does not arrive. */
+  #checkWay(route: Route, source: Sandbox | undefined): Route {
     const { to } = route.packet;
     const [target] = this.#at(to);
     const reason = this.#findObstacle(route.packet, source, target);
@@ -203,22 +250,16 @@ export class SimulatedNetwork {
     if (this.#policies === undefined) {
       // A script can connect before the status of its pod has the address.
       const pods = [...this.#sandboxes].map(([podIP, [sandbox]]) => ({ ...sandbox!.owner.pod, status: { podIP } }));
-      this.#policies = new Policies(policies, [...pods, this.names.pod], this.informers.namespaces.store.list());
+      const ingressPod = { ...simulatedIngressPod, status: { podIP: ingressPodIP } };
+      this.#policies = new Policies(
+        policies,
+        [...pods, this.names.pod, ingressPod],
+        this.informers.namespaces.store.list(),
+      );
     }
     if (!this.#policies.allows('egress', packet)) return 'no NetworkPolicy of the sender allows this egress';
     if (!this.#policies.allows('ingress', packet)) return 'no NetworkPolicy of the receiver allows this ingress';
     return undefined;
-  }
-
-  #trace(result: Connection, fields: Omit<Trace, 'outcome'>, podPort: number): void {
-    const outcome = result === 'refused' || result === 'dropped' ? result : 'connected';
-    if (outcome === 'connected' || fields.stoppedAt !== undefined) {
-      this.#context.trace({ ...fields, outcome });
-      return;
-    }
-    // Without a pod, the address is that of a node.
-    const stoppedAt = fields.to === undefined ? 'network' : 'pod';
-    this.#context.trace({ ...fields, outcome, stoppedAt, reason: `nothing listens on port ${podPort}` });
   }
 
   #traceUnresolved(from: Sandbox, server: string, dnsName: string): void {
@@ -226,7 +267,7 @@ export class SimulatedNetwork {
     const isAnswered = failure === undefined && packet.to === this.names.podIP;
     const reason = isAnswered ? 'DNS has no address for this name' : (obstacle ?? 'the name server does not answer');
     const outcome = failure === 'dropped' ? 'dropped' : 'refused';
-    this.#context.trace({ from: traced(from), dnsName, stoppedAt: 'dns', address: '', port: 0, outcome, reason });
+    this.trace({ from: traced(from), dnsName, stoppedAt: 'dns', address: '', port: 0, outcome, reason });
   }
 
   #at(address: string): readonly Sandbox[] {
@@ -241,6 +282,15 @@ export class SimulatedNetwork {
   #isSystem(address: string): boolean {
     return address === this.names.podIP || address === addressIn(familyOf(address), advertisedAddress);
   }
+}
+
+/** Completes the fields of a trace with the outcome of its connection. */
+function withResult(fields: Omit<Trace, 'outcome'>, result: Connection, { packet, stoppedAt, reason }: Route): Trace {
+  if (result !== 'refused' && result !== 'dropped') return { ...fields, outcome: 'connected' };
+  if (stoppedAt !== undefined) return { ...fields, outcome: result, stoppedAt, reason };
+  // Without a pod, the address is that of a node.
+  const place = fields.to === undefined ? 'network' : 'pod';
+  return { ...fields, outcome: result, stoppedAt: place, reason: `nothing listens on port ${packet.port}` };
 }
 
 function traced({ owner: { pod, node } }: Sandbox): NonNullable<TraceConnection['from']> {

@@ -68,8 +68,13 @@ export class SimulatedNodes {
 
   /** Takes the place of the kubelet of an existing Node, and leaves the object unchanged. It is static like `stateOf`. */
   static adopt(simulation: SimulatedNodes, stored: Node, isRunning: boolean): void {
-    const { node } = simulation.#register(stored.metadata.name);
+    const node = simulation.#register(stored.metadata.name);
     if (isRunning) simulation.#startNode(node, stored);
+  }
+
+  /** Starts a stopped node. Like a kubelet, it registers again if its Node object was deleted. */
+  static async boot(simulation: SimulatedNodes, name: string, shape: NodeShape): Promise<void> {
+    await simulation.#boot(simulation.#node(name), shape);
   }
 
   /** Runs the simulation until the signal aborts. */
@@ -144,25 +149,30 @@ export class SimulatedNodes {
     return node;
   }
 
-  #register(name: string): { node: SimulatedNode; podCidr: string } {
+  #register(name: string): SimulatedNode {
     if (this.#nodes.has(name)) throw new Error(`a simulated node is called ${JSON.stringify(name)} already`);
     if (this.#index >= maxNodes) throw new Error(`a cluster can have at most ${maxNodes} simulated nodes`);
     const { ip, podCidr } = nodeAddressesOf(this.#index++);
     const families = this.#families;
-    const node: SimulatedNode = { name, ip, families, addresses: new PodAddresses(podCidr), running: false };
+    const node: SimulatedNode = { name, ip, families, podCidr, addresses: new PodAddresses(podCidr), running: false };
     this.#nodes.set(name, node);
-    return { node, podCidr };
+    return node;
   }
 
   async #add(name: string, shape: NodeShape): Promise<void> {
-    const { node, podCidr } = this.#register(name);
+    const node = this.#register(name);
     try {
-      const facts = { ip: node.ip, podCidr, families: node.families, runsPrograms: this.#runsPrograms };
-      this.#startNode(node, await this.#create(newNodeObject(name, facts, shape, formatTime(this.#clock.epochMs()))));
+      await this.#boot(node, shape);
     } catch (error) {
       this.#nodes.delete(name);
       throw error;
     }
+  }
+
+  async #boot(node: SimulatedNode, shape: NodeShape): Promise<void> {
+    const { name, ip, podCidr, families } = node;
+    const facts = { ip, podCidr, families, runsPrograms: this.#runsPrograms };
+    this.#startNode(node, await this.#create(newNodeObject(name, facts, shape, formatTime(this.#clock.epochMs()))));
   }
 
   async #create(node: Node): Promise<Node> {

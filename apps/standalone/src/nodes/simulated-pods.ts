@@ -34,6 +34,7 @@ export interface SimulatedNode {
   readonly name: string;
   readonly ip: string;
   readonly families: Families;
+  readonly podCidr: string;
   readonly addresses: PodAddresses;
   running: boolean;
 }

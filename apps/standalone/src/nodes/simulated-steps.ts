@@ -59,7 +59,10 @@ export class SimulatedSteps implements NodeSteps {
   prepareStarts(pod: Pod, sandbox: PendingSandbox): ContainerStarter {
     const { host, runtime } = this.#worker;
     return {
-      waitForVolumes: async () => this.#checkVolumes(pod),
+      waitForVolumes: async () => {
+        this.#checkVolumes(pod);
+        if (host.preset.checksDrivers) await this.#checkDrivers();
+      },
       mayStart: async (container) => this.images.mayStart(container),
       createContainer: async (container, { attempt, round }) => {
         if (host.objects && !host.programs)
@@ -104,6 +107,13 @@ export class SimulatedSteps implements NodeSteps {
     const message = problem ?? (certificates && certificateWarning(certificates));
     if (message !== undefined) this.#worker.record({ type: 'Warning', reason: 'FailedMount', message });
     throw new ContainerStartError('ContainerCreating', 'a volume is not ready');
+  }
+
+  async #checkDrivers(): Promise<void> {
+    const refusal = await this.#worker.runtime.programs?.checkDrivers();
+    if (refusal === undefined) return;
+    this.#worker.record(refusal);
+    throw new ContainerStartError('ContainerCreating', refusal.message);
   }
 
   #createPrograms(pod: Pod, ips: readonly string[]): PodRuntime | undefined {

@@ -12,8 +12,8 @@ const stopped = Promise.race([
 process.stdout.on('error', () => undefined);
 try {
   await using playground = await startPlayground(JSON.parse(process.argv[2] ?? '') as PlayOptions);
-  const { config, kubeconfig, runsPrograms } = playground;
-  process.stdout.write(`${JSON.stringify({ config, kubeconfig, runsPrograms })}\n`);
+  const { config, kubeconfig, runsPrograms, ingressUrl } = playground;
+  process.stdout.write(`${JSON.stringify({ config, kubeconfig, runsPrograms, ingressUrl })}\n`);
   await stopped;
 } catch (error) {
   process.stdout.write(`${JSON.stringify({ error: (error as Error).message })}\n`);

@@ -5,7 +5,9 @@ import type { ClientConfig } from '@wherry/client';
 import { describeLostKeys, findLostKeys } from '@wherry/pki/cluster-keys';
 import { laptopCapacity as capacity, volumesFolder } from '../cluster/run-nodes.ts';
 import { InputFileError } from '../runtime/pod-runtime.ts';
-import { startCluster, type Cluster } from '../cluster/start-cluster.ts';
+import { startClusterWith, type Cluster } from '../cluster/start-cluster.ts';
+import { IngressPortError, readIngressUrl } from '../interactive/ingress-controller.ts';
+import { Interactive, removeInteractiveObjects } from '../interactive/interactive.ts';
 
 export interface PlayOptions {
   readonly nodes: number;
@@ -18,6 +20,8 @@ export interface PlayOptions {
   readonly programs?: boolean;
   /** Whether pods that run programs also fail where real ones would. */
   readonly lifelike?: boolean;
+  /** The ports that the ingress controller tries. With them, a lifelike cluster is interactive. */
+  readonly ingressPorts?: readonly number[];
   /** Absolute paths of simulated images and their folders. */
   readonly images?: readonly string[];
 }
@@ -27,32 +31,44 @@ export interface Playground extends AsyncDisposable {
   /** Path of the administrator's kubeconfig. */
   readonly kubeconfig: string;
   readonly runsPrograms: boolean;
+  readonly ingressUrl: string | undefined;
 }
 
 /** Starts the cluster of `wherry play`. @throws {Error} with one line for the user */
 export async function startPlayground(options: PlayOptions): Promise<Playground> {
-  const { dataDir, port, manifests, images } = options;
+  const { dataDir, port, manifests, images, ingressPorts } = options;
   const names = dataDir === undefined ? [] : await prepareFolder(dataDir);
   const runsPrograms = options.programs ?? (!names.includes('store') || names.includes(volumesFolder));
   // A first start that fails after it has created the store must not leave a folder that looks like an old one.
   if (dataDir !== undefined && runsPrograms)
     await mkdir(join(dataDir, volumesFolder), { recursive: true, mode: 0o700 });
   const store = dataDir === undefined ? 'memory' : { path: dataDir };
-  const cluster = await startCluster({
+  const lifelike = runsPrograms && options.lifelike;
+  const interactive = lifelike && ingressPorts ? new Interactive({ ingressPorts }) : undefined;
+  const clusterOptions = {
     realistic: true,
     programs: runsPrograms && { images },
-    lifelike: runsPrograms && options.lifelike,
+    lifelike,
     store,
     port,
     nodes: { count: options.nodes, capacity },
-  }).catch((error: unknown) => {
+  } as const;
+  const cluster = await startClusterWith(clusterOptions, { interactive }).catch((error: unknown) => {
     throw new Error(explainStartError(error, options), { cause: error });
   });
   try {
     if (dataDir !== undefined) await removeOtherNodes(cluster);
+    if (dataDir !== undefined && !interactive) await removeInteractiveObjects(cluster.client);
+    const ingressUrl = interactive && (await readIngressUrl(cluster.client));
     await cluster.apply(manifests);
     const kubeconfig = await cluster.writeKubeconfig(dataDir && join(dataDir, 'kubeconfig'));
-    return { config: cluster.config, kubeconfig, runsPrograms, [Symbol.asyncDispose]: () => cluster.stop() };
+    return {
+      config: cluster.config,
+      kubeconfig,
+      runsPrograms,
+      ingressUrl,
+      [Symbol.asyncDispose]: () => cluster.stop(),
+    };
   } catch (error) {
     await cluster.stop();
     throw error;
@@ -88,7 +104,7 @@ async function removeOtherNodes({ client, nodes: { names } }: Cluster): Promise<
 }
 
 function explainStartError(error: unknown, { port, dataDir }: PlayOptions): string {
-  if (error instanceof InputFileError) return error.message;
+  if (error instanceof InputFileError || error instanceof IngressPortError) return error.message;
   const causes: NodeJS.ErrnoException[] = [];
   for (let at = error; at instanceof Error && causes.length < 8; at = at.cause) causes.push(at);
   const has = (code: string): boolean => causes.some((one) => one.code === code);

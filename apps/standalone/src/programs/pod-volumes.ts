@@ -114,6 +114,12 @@ export class PodVolumes {
     return unbound && `Unable to attach or mount volumes: unmounted volumes=[${unbound.name}]: PVC is not bound`;
   }
 
+  /** Returns the PersistentVolume that is bound to the claim of a volume. */
+  persistentOf(spec: VolumeSpec): PersistentVolume | undefined {
+    const volumeName = this.#context.volumeOfClaim(this.#claimKeyOf(spec) ?? '');
+    return this.#context.persistent.store.get(volumeName ?? '');
+  }
+
   warnOfSizeLimits(): void {
     for (const key of claimKeysOfPod(this.#sources.pod).filter((one) => this.#context.hasSizeLimit(one))) {
       const message = notSimulated(`the size limit of the claim ${key}`, 'It is neither enforced nor raised.');
@@ -235,8 +241,7 @@ export class PodVolumes {
     if (fsGroup === undefined || persistentVolumeClaim?.readOnly) return;
     // After a restart of the cluster, the files of an emptyDir keep their modes.
     if (emptyDir) return setVolumeGroup(volume, fsGroup, 'OnRootMismatch');
-    const volumeName = this.#context.volumeOfClaim(this.#claimKeyOf(spec) ?? '');
-    const { local, csi } = this.#context.persistent.store.get(volumeName ?? '')?.spec ?? {};
+    const { local, csi } = this.persistentOf(spec)?.spec ?? {};
     if (local ?? csi) setVolumeGroup(volume, fsGroup, fsGroupChangePolicy);
   }
 

@@ -2,7 +2,7 @@ import type { Container, EphemeralContainer, Pod } from '@wherry/api';
 import { deepEqual } from '@wherry/apimachinery';
 import type { Timer } from '@wherry/client';
 import { findExceededStorageLimit, hasStorageLimit } from '@wherry/kubelet/container-core';
-import type { FieldContext } from '@wherry/kubelet/pod-core';
+import type { FieldContext, PodEvent } from '@wherry/kubelet/pod-core';
 import type { Machine } from '@wherry/shell';
 import { Sandbox } from '../network/sandbox.ts';
 import { notSimulated, type PodRuntime, type RuntimeHost } from '../runtime/pod-runtime.ts';
@@ -10,6 +10,7 @@ import type { SimulatedContainer } from '../runtime/simulated-container.ts';
 import { ContainerMachine } from './container-machine.ts';
 import { ContainerRun } from './container-run.ts';
 import { setUpContainer, type PodParts, type SharedParts } from './container-setup.ts';
+import { findExternalStorage, findRefusal } from './fields/drivers.ts';
 import { startPause } from './fields/pause.ts';
 import { findUnsimulatedFields } from './fields/pod-fields.ts';
 import { PodVolumes } from './pod-volumes.ts';
@@ -76,9 +77,14 @@ export class RunningPod implements PodRuntime, PodParts {
     return this.volumes.checkClaims();
   }
 
+  checkDrivers(): Promise<PodEvent | undefined> {
+    return findRefusal(this.shared.client, this.pod, (volume) => this.volumes.persistentOf(volume));
+  }
+
   create(run: SimulatedContainer, container: Container): void {
     this.volumes.warnOfSizeLimits();
     this.#reportFields();
+    if (this.#runs.size === 0 && this.shared.preset.checksDrivers) this.#reportExternalStorage();
     const machine = new ContainerMachine(this, container, setUpContainer(this, container));
     this.#runs.set(run.id, new ContainerRun(run, machine));
   }
@@ -155,6 +161,12 @@ export class RunningPod implements PodRuntime, PodParts {
     this.#reportedFields = [...this.#reportedFields, ...fields];
     const noun = fields.length === 1 ? 'field' : 'fields';
     this.#notice(`the ${noun} ${fields.join(', ')}`, 'On a real node, the pod may behave differently or not start.');
+  }
+
+  #reportExternalStorage(): void {
+    for (const storage of findExternalStorage(this.pod, (volume) => this.volumes.persistentOf(volume))) {
+      this.#notice(storage, 'The volume starts as an empty folder. On a real node, the pod may not start.');
+    }
   }
 
   #notice(what: string, consequence: string): void {

@@ -38,6 +38,8 @@ export interface PodRuntime {
   update(pod: Pod): void;
   /** Returns the kubelet's message if a claim of the pod has no volume. */
   checkClaims(): string | undefined;
+  /** Returns the kubelet's event if the pod needs a driver that no node of Wherry has. */
+  checkDrivers(): Promise<PodEvent | undefined>;
   /** @throws {Error} with the kubelet's message if the variables or the user of the container are invalid */
   create(run: SimulatedContainer, container: Container): void;
   start(id: string): void;

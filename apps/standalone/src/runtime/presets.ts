@@ -28,6 +28,8 @@ export interface NodePreset {
   readonly separatesHostPaths: boolean;
   /** Whether users get a warning when they look for components that the simulation lacks, such as the pods of DNS. */
   readonly explainsMissingComponents: boolean;
+  /** Whether a pod waits for devices and volumes that no node of Wherry can provide, and external volumes get an event. */
+  readonly checksDrivers: boolean;
 }
 
 type PresetOption = 'realistic' | 'programs' | 'lifelike';
@@ -47,6 +49,7 @@ const plain: NodePreset = {
   appliesPodFields: false,
   separatesHostPaths: false,
   explainsMissingComponents: false,
+  checksDrivers: false,
 };
 
 const realistic: NodePreset = {
@@ -72,6 +75,9 @@ const lifelike: NodePreset = {
   separatesHostPaths: true,
   explainsMissingComponents: true,
 };
+
+/** The preset of plain `wherry play` and the playground. No option of startCluster() selects it. */
+export const interactivePreset: NodePreset = { ...lifelike, checksDrivers: true };
 
 /** The presets, by the option of startCluster() that selects them. Tests of users depend on each value. */
 export const presets: Readonly<Record<'plain' | PresetOption, NodePreset>> = { plain, realistic, programs, lifelike };

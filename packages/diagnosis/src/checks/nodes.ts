@@ -5,6 +5,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
 import { nodeConditionReasons } from '../reasons.ts';
 import { adviceCommands, irreversible, kubectl } from '../repairs/commands.ts';
+import { startPartCommand } from '../simulation.ts';
 import { countOf, sentence, titleOf } from '../wording.ts';
 
 /** A new node is not ready until its network is set up. */
@@ -63,6 +64,11 @@ function explainLostNode(view: ClusterView, node: Node): Fault {
       ? 'If the cluster needs a network add-on, install it or repair its pod on this node'
       : 'Correct this on the host';
     return faultOf(node, { reason: 'NodeNotReady', cause, evidence, repair: adviceCommands(node, advice) });
+  }
+  const start = startPartCommand(view, name);
+  if (start !== undefined) {
+    const cause = `${titleOf(node)} has stopped reporting, because it was stopped in the simulation.`;
+    return faultOf(node, { reason: 'NodeLost', cause, evidence, repair: start });
   }
   const cause = `${titleOf(node)} has stopped reporting. Its host is off or cut off, or its kubelet does not run.`;
   const volumes = node.status?.volumesAttached?.length ?? 0;

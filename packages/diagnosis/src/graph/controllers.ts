@@ -6,6 +6,7 @@ import { append, type ClusterView } from '../cluster-view.ts';
 import { refOf } from '../finding.ts';
 import type { Gateway } from '../gateway-api.ts';
 import { apiGroupOf, isCustom, serverKinds } from '../kinds.ts';
+import { hasSimulatedIngress } from '../simulation.ts';
 import type { CustomKind, Server } from '../snapshot.ts';
 import type { Need } from './dependency.ts';
 
@@ -24,6 +25,8 @@ const commonWord =
   /^(.{0,2}|com|org|net|dev|k8s|x-k8s|kubernetes|example|apps?|main|manager|controller|operator|(ingress|gateway)(-controller)?|finalizers?)$/;
 
 export function controllersOf(view: ClusterView, object: KubeObject): Need[] {
+  // No pod takes part in the work of the simulated controller.
+  if (object.kind === 'Ingress' && hasSimulatedIngress(view)) return [];
   if (object.kind === 'Ingress') return controllersOfClass(view, ingressControllerName(view, object as Ingress));
   if (object.kind === 'Gateway') {
     const gatewayClass = view.get('GatewayClass', (object as Gateway).spec.gatewayClassName);

@@ -15,6 +15,7 @@ import {
   toMount,
   type Mount,
 } from './mounts.ts';
+import { explainUnsimulatedWriter } from './unsimulated-writers.ts';
 
 const missing =
   /no such file( or directory)?|not found|does(n't| not) exist|can(not|'t) find( module)?|could not (find|read)|unable to access jarfile|NoSuchFileException|nonexistent directory|directory nonexistent|\bis missing(?! \w)|\bmissing (\w+ )?file/i;
@@ -41,6 +42,7 @@ export function explainMissingPath(failure: Failure, path: string): Cause | unde
   if (fileAt(failure, path)) return undefined;
   const mount = mountAt(failure, path);
   return (
+    (mount && explainUnsimulatedWriter(failure, [mount])) ??
     (mount && explainSubPath(failure, mount)) ??
     explainOtherPlace(failure, path) ??
     explainUnsharedVolume(failure, path) ??

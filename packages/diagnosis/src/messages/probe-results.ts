@@ -15,7 +15,8 @@ import {
 } from './failure.ts';
 import { findCause, findLoggedCause } from './find-cause.ts';
 import { explainLoopback, listenersOf, loopback } from './listeners.ts';
-import { mountsOf } from './mounts.ts';
+import { mountsOf, type Mount } from './mounts.ts';
+import { explainUnsimulatedWriter } from './unsimulated-writers.ts';
 
 /** The lines of this failure are the log of the container. */
 export interface ProbeFailure extends Failure {
@@ -41,6 +42,8 @@ export const probeRules = {
 };
 
 export function explainProbeResult(failure: ProbeFailure): Cause | undefined {
+  const unsimulated = explainUnsimulatedWriter(failure, mountsWithMissingFile(failure));
+  if (unsimulated) return unsimulated;
   for (const rule of Object.values(probeRules)) {
     const cause = rule(failure);
     if (cause) return cause;
@@ -66,6 +69,14 @@ function changeProbe(failure: ProbeFailure, advice: string, change: (probe: Prob
 
 function statusIn(message: string): string | undefined {
   return capture(message, /^HTTP probe failed with statuscode: (\d+)/);
+}
+
+/** Returns the mounts that may lack a file which the probe needs. */
+function mountsWithMissingFile(failure: ProbeFailure): Mount[] {
+  const { probe, message } = failure;
+  if (['403', '404'].includes(statusIn(message) ?? '')) return mountsOf(failure);
+  const command = probe.exec?.command?.join(' ') ?? '';
+  return mountsOf(failure).filter(({ path }) => command.includes(path));
 }
 
 function explainCommand(failure: ProbeFailure): Cause | undefined {

@@ -16,8 +16,10 @@ import {
   createCommand,
   editCommands,
   kubectl,
+  note,
   replaceCommand,
 } from '../repairs/commands.ts';
+import { hasSimulatedIngress } from '../simulation.ts';
 import { listNames, namesOf, sentence, similarName, suggestion, titleOf } from '../wording.ts';
 
 /** A controller may still be starting, or be waiting for an address or a certificate. */
@@ -71,6 +73,16 @@ function checkClass(view: ClusterView, gateway: Gateway): Fault | undefined {
   const { gatewayClassName: name } = gateway.spec;
   const reason = 'NoGatewayController';
   const subject = `No controller serves ${titleOf(gateway)}, because`;
+  // A controller on the user's machine may have accepted the class.
+  const hasController = view.get('GatewayClass', name)?.status?.conditions?.some(({ status }) => status !== 'Unknown');
+  if (hasSimulatedIngress(view) && !hasController) {
+    return faultOf(gateway, {
+      reason,
+      cause: `${subject} this simulated cluster has none for Gateway API.`,
+      evidence: ['Its pods run no real programs, so a controller that you install has no effect.'],
+      repair: note('Use an Ingress, or start a real cluster with "wherry up"'),
+    });
+  }
   if (view.isMissing('GatewayClass', name)) {
     const classes = namesOf(view.list('GatewayClass'));
     const patch = replaceCommand(

@@ -12,6 +12,7 @@ import { type KubeObject, nameSelector } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
 import { pathOf } from '../kinds.ts';
 import { isObjectName } from '../repairs/commands.ts';
+import { hasSimulatedIngress } from '../simulation.ts';
 import type { CertificateFacts, IngressFacts } from '../snapshot.ts';
 import { listNames } from '../wording.ts';
 
@@ -135,7 +136,8 @@ async function lookUp(
   const hosts = asked.flatMap(hostsOf).filter((host) => !host.startsWith('*'));
   const published = asked.flatMap(({ status }) => status?.loadBalancer?.ingress ?? []);
   // No real name points to the address of a simulated cluster.
-  if (hosts.length === 0 || published.length === 0 || view.list('Node').some(isSimulatedNode)) return undefined;
+  const isSimulated = view.list('Node').some(isSimulatedNode) || hasSimulatedIngress(view);
+  if (hosts.length === 0 || published.length === 0 || isSimulated) return undefined;
   const names = [...published.flatMap(({ hostname }) => hostname || []), ...hosts];
   const addresses = await lookUpHosts?.(names.slice(0, maxLookups));
   const unanswered = names.filter((name) => !addresses?.has(name));

@@ -1,4 +1,5 @@
 import type { Ingress, IngressBackend } from '@wherry/api';
+import { simulatedIngress, unservedClassOf } from '@wherry/api/simulated-ingress';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, noteOn, symptomOf, type Fault, type Observation } from '../finding.ts';
 import {
@@ -9,6 +10,7 @@ import {
   kubectl,
   replaceCommand,
 } from '../repairs/commands.ts';
+import { hasSimulatedIngress } from '../simulation.ts';
 import { listNames, namesOf, similarName, suggestion, titleOf } from '../wording.ts';
 import { checkDuplicateRules, checkHostAddresses, checkHostConflicts } from './ingress-hosts.ts';
 import { checkOrders } from './ingress-orders.ts';
@@ -82,6 +84,7 @@ function* checkClass(view: ClusterView, ingress: Ingress): Iterable<Fault> {
   const { ingressClassName: name } = ingress.spec;
   const { annotations, creationTimestamp } = ingress.metadata;
   if (ingress.status?.loadBalancer?.ingress?.length || !view.hasList('IngressClass')) return;
+  if (hasSimulatedIngress(view)) return yield* checkSimulatedClass(ingress);
   const isClaimable =
     annotations?.['kubernetes.io/ingress.class'] !== undefined || view.ageMs(creationTimestamp) < setUpMs;
   if (name === undefined ? isClaimable : !view.isMissing('IngressClass', name)) return;
@@ -96,6 +99,18 @@ function* checkClass(view: ClusterView, ingress: Ingress): Iterable<Fault> {
     cause: `No controller serves ${titleOf(ingress)}, because ${why}`,
     evidence: ['The Ingress has no address.', `The IngressClasses of the cluster: ${listNames(classes) || 'none'}.`],
     repair: `${classes.length === 0 ? '# Install an ingress controller. Then:\n' : ''}${commandOn('patch', ingress, '-p', patch)}`,
+  });
+}
+
+function* checkSimulatedClass(ingress: Ingress): Iterable<Fault> {
+  const name = unservedClassOf(ingress);
+  if (name === undefined) return;
+  const patch = JSON.stringify({ spec: { ingressClassName: simulatedIngress.className } });
+  yield faultOf(ingress, {
+    reason: 'NoIngressController',
+    cause: `No controller serves ${titleOf(ingress)}, because this simulated cluster has none for the class ${name}.`,
+    evidence: ['The Ingress has no address.'],
+    repair: commandOn('patch', ingress, '-p', patch),
   });
 }
 

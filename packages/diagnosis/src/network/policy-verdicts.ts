@@ -1,5 +1,7 @@
 // Passes the objects of a snapshot to kube-proxy's evaluation of NetworkPolicies.
 import type { NetworkPolicy, NetworkPolicyPeer, Pod, Service, ServicePort } from '@wherry/api';
+import { simulatedIngressPod } from '@wherry/api/simulated-ingress';
+import { matchesLabelSelector } from '@wherry/apimachinery';
 import {
   addressToNumber,
   admits,
@@ -16,6 +18,7 @@ import {
   type PolicyPod,
 } from '@wherry/network-policy';
 import type { ClusterView } from '../cluster-view.ts';
+import { hasSimulatedIngress } from '../simulation.ts';
 import { targetPortOf } from './services.ts';
 
 export type Direction = 'ingress' | 'egress';
@@ -137,9 +140,10 @@ function mayExist(view: ClusterView, peer: NetworkPolicyPeer, namespace: string)
     );
     return new PeerResolver({ policies: [], pods: [], namespaceLabels }, 4);
   });
-  return resolver
-    .namespacesOf(namespaceSelector, namespace)
-    .some((name) => !view.hasList('Pod', name) || view.selectPods(name, podSelector).length > 0);
+  const names = resolver.namespacesOf(namespaceSelector, namespace);
+  const { namespace: ofIngress = '', labels } = simulatedIngressPod.metadata;
+  if (hasSimulatedIngress(view) && names.includes(ofIngress) && matchesLabelSelector(podSelector, labels)) return true;
+  return names.some((name) => !view.hasList('Pod', name) || view.selectPods(name, podSelector).length > 0);
 }
 
 /** Returns the pod whose policies decide, and the pod at the other end. */

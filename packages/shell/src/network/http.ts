@@ -4,6 +4,7 @@ import type { Socket } from '../kernel/streams.ts';
 import {
   formatHead,
   formatRequestHead,
+  header,
   type HttpRequest,
   type HttpResponse,
   type ReceivedResponse,
@@ -74,9 +75,11 @@ export async function serveHttp(
 }
 
 function formatResponse({ status, headers, body }: HttpResponse, method: string): string {
+  // A proxy passes on the answer to HEAD, which has a length but no body.
+  const givenLength = method === 'HEAD' && body === '' ? header({ headers }, 'content-length') : undefined;
   const head = formatHead(`HTTP/1.1 ${statusText(status)}`, [
     ...headers.filter(([name]) => !framingHeader.test(name)),
-    ['Content-Length', String(body.length)],
+    ['Content-Length', givenLength ?? String(body.length)],
     ['Connection', 'close'],
   ]);
   return hasBody(method, status) ? head + body : head;

@@ -19,3 +19,11 @@ export class VolumePendingError extends Error {
     this.isReady = isReady;
   }
 }
+
+export function noPluginMessage(type: string): string {
+  return `no volume plugin matched: type ${type} is not supported`;
+}
+
+export function noBlockModeMessage(type: string): string {
+  return `a volume of type ${type} cannot have volumeMode Block`;
+}

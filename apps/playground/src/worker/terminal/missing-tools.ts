@@ -1,7 +1,9 @@
 import { apiserverPort } from '../../node/net.ts';
 
 const noHosts =
-  'The nodes are simulated, and have no system to log in to. "Stop or start" turns one off.\nFor a real node, run "wherry up" on a Linux computer.';
+  'The nodes are simulated, and have no system to log in to. "wherry simulate stop NODE" turns one off.\nFor a real node, run "wherry up" on a Linux computer.';
+
+const ingressAdvice = 'For an Ingress, use: curl -H "Host: NAME" localhost';
 
 /** The programs that courses use and the tab lacks, each with another way to do the step. */
 const groups: Readonly<Record<string, string>> = {
@@ -12,7 +14,7 @@ const groups: Readonly<Record<string, string>> = {
   'docker podman buildah nerdctl': 'It cannot build images. To run one, use "kubectl run NAME --image=IMAGE".',
   'etcdctl etcdutl':
     'Its store can only be reached through kubectl.\nTo practise backups, run "wherry up" on a Linux computer.',
-  'minikube kind k3d vagrant': `The cluster is already running: try "kubectl get nodes". Its NodePorts are on localhost.\n${noHosts}`,
+  'minikube kind k3d vagrant': `The cluster is already running: try "kubectl get nodes". Its NodePorts and Ingresses are on localhost.\n${noHosts}`,
   'apt apt-get yum dnf apk brew snap pip npm': 'Nothing can be installed here. Type help to see what there is.',
   'git python python3 node go make ssh-keygen': 'Do this step on your computer, and drop the files on this page.',
   'sudo su': `You are already root here, but this terminal is not on a node.\n${noHosts}`,
@@ -31,6 +33,7 @@ export const missingTools: readonly string[] = [...adviceByTool.keys()];
 
 /** Returns the note for a feature that the shell reports, such as "the command helm" or "the option -x of ls". */
 export function explainMissing(what: string): string {
+  if (what === 'the option --resolve of curl') return `This curl does not have --resolve. ${ingressAdvice}`;
   const advice = adviceByTool.get(what.replace(/^the command /, ''));
   const general = 'Type help to see what it has. With "wherry play" on your computer, you can use your own shell.';
   return `This browser tab does not have ${what}.\n${advice ?? general}`;
@@ -39,7 +42,7 @@ export function explainMissing(what: string): string {
 /** Returns the note for a request that the shell could not send. */
 export function explainUnreachable(what: string): string {
   if (what !== 'https') {
-    return 'This terminal reaches only localhost. Use that in place of the address of a node. Type help for more.';
+    return `This terminal reaches only localhost. Use that in place of the address of a node. Type help for more.\n${ingressAdvice}`;
   }
   return `This browser tab has no certificates. HTTPS works only as "curl -k https://localhost:${apiserverPort}".`;
 }

@@ -7,6 +7,7 @@ import { editFile } from './editors.ts';
 const help = `kubectl ...     Also called wherry or k
 kubectl why     Finds the cause of a problem
 kubectl trace   Shows who did what to an object
+wherry simulate Stops and starts parts, such as a node
 edit FILE       Opens an editor, as do vi and nano
 share FILE      Makes a link with its manifests
 
@@ -21,6 +22,8 @@ Files that you drop on the page arrive in ~.
 
 curl reaches NodePorts on localhost, and the ports of
 "kubectl port-forward ... &" and "kubectl proxy &".
+Ingresses are on port 80:
+curl -H 'Host: shop.example.com' localhost
 `;
 
 /** Returns the programs that belong to the page. */

@@ -23,7 +23,7 @@ const environment = { HOME: '/root', PS1: '\x1b[1;36m\\w $\x1b[m ', TERM: 'xterm
 const greeting = 'Type \x1b[1mhelp\x1b[m, or try:\r\n  kubectl create deployment web --image=nginx\r\n\r\n';
 const { signal: never } = new AbortController();
 
-/** As on the machine of `wherry play`, only NodePorts, port-forward and proxy lead into the cluster. */
+/** As on the machine of `wherry play`, only NodePorts, Ingresses, port-forward and proxy lead into the cluster. */
 const network: Network = {
   addresses: ['127.0.0.1'],
   query: () => 'outside',

@@ -20,6 +20,8 @@ import { openBrowser, startDashboard } from './start-dashboard.ts';
 import { abortOnClose, exitOnStdinCloseFlag } from './stdin-close.ts';
 
 const maxNodes = 5_000;
+/** Tutorials use 8080 for port-forward. */
+const defaultIngressPort = 8880;
 
 const flags = {
   nodes: int('The number of simulated nodes', 3),
@@ -37,6 +39,10 @@ const flags = {
   images: array('A file or folder with simulated images of your own. Implies --programs. Repeat the flag for several.'),
   port: int('The port of the apiserver on 127.0.0.1. Set to 0 to pick a random port.', 0),
   'dashboard-port': int('The port of the dashboard on 127.0.0.1. Set to 0 to pick a random port.', 0),
+  'ingress-port': int(
+    'The port of the simulated ingress controller on 127.0.0.1. If the default is in use, or with 0, a random port is picked.',
+    defaultIngressPort,
+  ),
   'no-browser': bool('Print the address of the dashboard, and do not open it in a browser'),
   json: bool(
     'When the cluster is ready, print one line of JSON with "kubeconfig", "server" and "dashboard". Opens no browser.',
@@ -48,6 +54,7 @@ interface RunningCluster {
   readonly config: ClientConfig;
   readonly kubeconfig: string;
   readonly runsPrograms: boolean;
+  readonly ingressUrl?: string;
   /** Resolves with the exit code of the cluster's process. */
   readonly ended: Promise<unknown>;
 }
@@ -101,15 +108,18 @@ wherry play --json --exit-on-stdin-close --nodes=10`,
 });
 
 function checkArguments({ args, flags: given, changed }: Invocation<typeof flags>): void {
-  if (given.images.length > 0 && changed('programs') && !given.programs)
-    throw new UsageError('--images needs --programs');
-  if (given.lifelike && changed('programs') && !given.programs) throw new UsageError('--lifelike needs --programs');
+  const isOff = (name: 'programs' | 'lifelike'): boolean => changed(name) && !given[name];
+  if (given.images.length > 0 && isOff('programs')) throw new UsageError('--images needs --programs');
+  if (given.lifelike && isOff('programs')) throw new UsageError('--lifelike needs --programs');
   if (given.lifelike && given['no-lifelike']) throw new UsageError('--lifelike and --no-lifelike cannot be combined');
+  if (changed('ingress-port') && (given.json || given['no-lifelike'] || isOff('lifelike') || isOff('programs')))
+    throw new UsageError('--ingress-port needs lifelike pods, and cannot be combined with --json');
   if (args.length > 0) throw new UsageError(`accepts no arguments, received ${args.length}`);
   for (const [name, max] of [
     ['nodes', maxNodes],
     ['port', 65_535],
     ['dashboard-port', 65_535],
+    ['ingress-port', 65_535],
   ] as const)
     if (given[name] < 0 || given[name] > max)
       throw new CliError(`--${name} must be from 0 to ${max}, not ${given[name]}`);
@@ -121,13 +131,15 @@ async function startCluster(
   signal: AbortSignal,
 ): Promise<RunningCluster | undefined> {
   const dataDir = given['data-dir'] === '' ? undefined : resolve(io.cwd, given['data-dir']);
-  const needsPrograms = given.images.length > 0 || given.lifelike;
+  const needsPrograms = given.images.length > 0 || given.lifelike || changed('ingress-port');
+  const ingressPorts = changed('ingress-port') ? [given['ingress-port']] : [defaultIngressPort, 0];
   const options = {
     nodes: given.nodes,
     port: given.port,
     dataDir,
     programs: needsPrograms || (changed('programs') || given.json ? given.programs : undefined),
     lifelike: changed('lifelike') ? given.lifelike : !given.json && !given['no-lifelike'],
+    ingressPorts: given.json ? undefined : ingressPorts,
     images: given.images.map((path) => resolve(io.cwd, path)),
     manifests: given.filename.map((path) => resolve(io.cwd, path)),
   };
@@ -146,10 +158,11 @@ async function startCluster(
   return undefined;
 }
 
-function readyText(nodes: number, { kubeconfig, runsPrograms }: RunningCluster, dashboard: string): string {
+function readyText(nodes: number, { kubeconfig, runsPrograms, ingressUrl }: RunningCluster, dashboard: string): string {
   const pods = runsPrograms
     ? 'Its pods run shell scripts, but no real programs.\nNodePorts are open on 127.0.0.1. Only pods can reach the addresses of nodes, Services and pods.'
     : 'No programs run in its pods. With --programs, they run shell scripts.';
+  const ingress = ingressUrl === undefined ? '' : `Ingresses are served at ${ingressUrl}\n`;
   return `The cluster is ready, with ${nodes} simulated ${nodes === 1 ? 'node' : 'nodes'}. ${pods}
-${describeAccess(kubeconfig, dashboard)}`;
+${ingress}${describeAccess(kubeconfig, dashboard)}`;
 }

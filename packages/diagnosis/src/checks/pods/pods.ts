@@ -121,7 +121,7 @@ function* checkStart(view: ClusterView, pod: Pod): Iterable<Fault> {
   const containers = containersOf(pod);
   const isCreating = containers.every(({ status }) => status.state?.waiting !== undefined);
   const reason = isCreating ? podEventReasons.find((one) => view.lastEvent(pod, one)) : undefined;
-  const event = reason && view.lastEvent(pod, reason);
+  const event = isCreating ? view.lastEvent(pod, reason ?? 'FailedPrepareDynamicResources') : undefined;
   if (event === undefined && waitedMs < startMs) return;
   const running = containers.filter(({ isInit, status }) => isInit && status.state?.running && !status.ready);
   const waitsFor = running.map(({ status }) => `init container ${status.name}`);

@@ -14,6 +14,7 @@ import {
 import { editPodsCommands, patchPodsCommands, podSpecOrEmpty } from '../../repairs/pod-templates.ts';
 import { typoCommands } from '../../repairs/references.ts';
 import { newClaimCommands } from '../../repairs/volumes.ts';
+import { startPartCommand } from '../../simulation.ts';
 import { listNames, namesOf, sentence, suggestion, titleOf } from '../../wording.ts';
 import { waitsForLocalVolume } from '../storage/local-volumes.ts';
 import { excludeNodes, rulesOfMessage } from '../scheduling/node-rules.ts';
@@ -123,6 +124,9 @@ function* checkUndecided(view: ClusterView, pod: Pod): Iterable<Fault> {
   }
   if (pod.status?.nominatedNodeName || waitsForProvisioner(view, pod)) return;
   const isDefault = schedulerName === 'default-scheduler';
+  const start =
+    startPartCommand(view, 'scheduler') ??
+    `# Start the scheduler. With leader election, it holds the Lease kube-scheduler:\n${kubectl('kube-system', 'get', 'leases')}`;
   yield faultOf(pod, {
     reason: 'NoScheduler',
     isLastResort: true,
@@ -130,9 +134,7 @@ function* checkUndecided(view: ClusterView, pod: Pod): Iterable<Fault> {
     evidence: [
       getCondition(pod.status?.conditions, 'PodScheduled')?.message ?? 'The pod has no condition PodScheduled.',
     ],
-    repair: isDefault
-      ? `# Start the scheduler. With leader election, it holds the Lease kube-scheduler:\n${kubectl('kube-system', 'get', 'leases')}`
-      : patchPodsCommands(top, 'remove schedulerName', (spec) => delete spec.schedulerName),
+    repair: isDefault ? start : patchPodsCommands(top, 'remove schedulerName', (spec) => delete spec.schedulerName),
   });
 }
 

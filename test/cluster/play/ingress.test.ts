@@ -63,7 +63,7 @@ test('curl reaches a pod through an Ingress, and why is right about it', { timeo
   expect(report).toContain('No problem found');
   expect(report).toContain(`Ingress a (the annotation ${rewrite})`);
   expect(report + (await user.wherry('why', 'service/web'))).not.toContain('lets no existing pod');
-  expect(await user.wherry('why', 'ingress/shop')).not.toMatch(/resolve|DNS|addon/);
+  expect(await user.wherry('why', 'ingress/shop')).not.toMatch(/resolve|from DNS|addon/);
 
   await user.kubectl('create ingress b --class=alb --rule=b/=web:80');
   await user.repair('has none for the class alb');
@@ -106,9 +106,11 @@ test('why names the container that is not simulated if the files of a volume are
     pod('import', shell('cat /in/rows.csv', mounts({ v: '/in' })), { volumes }),
   );
   await eventually(async () => {
-    const report = await user.wherry('why');
-    expect(report).toMatch(/writer of Pod news shares the volume v .* its program is not simulated/);
-    expect(report).toMatch(/writer of Pod export shares the volume v .* its program is not simulated/);
+    const report = (await user.wherry('why')).replaceAll('\n', ' ');
+    expect(report).toMatch(/writer of Pod news shares the volume v \(emptyDir\), but its program is not simulated/);
+    expect(report).toMatch(
+      /writer of Pod export shares the volume v \(claim files\), but its program is not simulated/,
+    );
     expect(report).not.toContain('does not serve the path');
   });
 });

@@ -27,6 +27,7 @@ export interface ProbeFailure extends Failure {
 }
 
 const startSeconds = 300;
+const pagesFolder = /\/(html|htdocs|www)$/;
 
 /** The first rule that explains a result counts. */
 export const probeRules = {
@@ -74,9 +75,9 @@ function statusIn(message: string): string | undefined {
 /** Returns the mounts that may lack a file which the probe needs. */
 function mountsWithMissingFile(failure: ProbeFailure): Mount[] {
   const { probe, message } = failure;
-  if (['403', '404'].includes(statusIn(message) ?? '')) return mountsOf(failure);
+  const lacksPage = ['403', '404'].includes(statusIn(message) ?? '');
   const command = probe.exec?.command?.join(' ') ?? '';
-  return mountsOf(failure).filter(({ path }) => command.includes(path));
+  return mountsOf(failure).filter(({ path }) => (lacksPage && pagesFolder.test(path)) || command.includes(path));
 }
 
 function explainCommand(failure: ProbeFailure): Cause | undefined {
@@ -147,7 +148,7 @@ function explainStatus(failure: ProbeFailure): Cause | undefined {
   const { probe, container, lines, message } = failure;
   const status = statusIn(message);
   const path = probe.httpGet?.path;
-  const pages = mountsOf(failure).find((mount) => /\/(html|htdocs|www)$/.test(mount.path));
+  const pages = mountsOf(failure).find((mount) => pagesFolder.test(mount.path));
   if (status === '403' && pages && path === '/') {
     const text = `The mount of ${pages.title} hides the files of the image in ${pages.path}, and has no readable index.html.`;
     return likely(text, edit(failure, 'change mountPath, unless you can put an index.html into the volume'));

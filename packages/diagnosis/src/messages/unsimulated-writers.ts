@@ -14,7 +14,7 @@ export function explainUnsimulatedWriter(failure: Failure, mounts: readonly Moun
     if (writer === undefined) continue;
     return likely(
       `${writer} shares ${mount.title}, but its program is not simulated, and so writes no files. The pod may work on a real node.`,
-      note('Let a shell script write the files, or run real containers with "wherry up"'),
+      note('Let a shell script write the files, or run real containers with wherry up'),
     );
   }
   return undefined;

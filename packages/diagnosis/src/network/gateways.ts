@@ -80,7 +80,7 @@ function checkClass(view: ClusterView, gateway: Gateway): Fault | undefined {
       reason,
       cause: `${subject} this simulated cluster has none for Gateway API.`,
       evidence: ['Its pods run no real programs, so a controller that you install has no effect.'],
-      repair: note('Use an Ingress, or start a real cluster with "wherry up"'),
+      repair: note('Use an Ingress, or start a real cluster with wherry up'),
     });
   }
   if (view.isMissing('GatewayClass', name)) {

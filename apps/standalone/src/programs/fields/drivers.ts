@@ -48,7 +48,7 @@ function findVolumeProblem(volume: Volume, persistent: PersistentVolume | undefi
   if (type !== undefined) return noPluginMessage(type);
   const { volumeMode, csi, local, nfs } = persistent?.spec ?? {};
   if (volumeMode !== 'Block' || csi || local) return undefined;
-  return noBlockModeMessage(nfs ? 'nfs' : 'hostPath');
+  return noBlockModeMessage(nfs ? 'nfs' : 'host-path');
 }
 
 function usedVolumesOf(pod: Pod): readonly Volume[] {

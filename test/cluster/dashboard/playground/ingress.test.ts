@@ -25,10 +25,18 @@ test('the menu follows wherry simulate, why prints its commands, and parts stay 
   await tab.shows('Type help');
   await tab.choose('Clock', 'Skip 6 minutes');
   expect(await tab.run('kubectl get pod web')).toContain('Pending');
-  const repairs = await tab.run("wherry why | grep -o 'wherry simulate .*'");
+  const repairs = await tab.run("wherry why -A | grep -o 'wherry simulate .*'");
   expect(repairs.split('\n')).toEqual(['wherry simulate start node-1', 'wherry simulate start scheduler']);
   await tab.run(repairs);
   await tab.sees('kubectl get pod web', 'Running');
   await tab.choose('Stop or start', 'Stop the controllers');
   expect(await tab.run('kubectl describe namespace kube-system')).toContain('simulated.wherry.io/stopped: controllers');
+});
+
+test('a pod with a claim for a device does not start, and why reports the claim', async () => {
+  const tab = await openTab();
+  const spec = { resourceClaims: [{ name: 'card', resourceClaimName: 'missing' }] };
+  await tab.run(`kubectl run gpu --image=nginx --overrides='${JSON.stringify({ spec })}'`);
+  await tab.choose('Clock', 'Skip 6 minutes');
+  expect(await tab.run('! wherry why')).toMatch(/^Pod gpu has not been ready for 6m\w*: Failed to prepare/);
 });

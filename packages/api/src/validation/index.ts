@@ -398,5 +398,5 @@ function* inheritableErrors(sources: readonly TemplateSource[]): FieldErrors {
     yield* ['StatefulSet', 'ControllerRevision'].includes(resource.kind) ? errorsOfNewerRules(errors) : errors;
   }
 }
-export { unsupportedFields, unsupportedVolumeTypes } from './warnings/unsupported.ts';
+export { unsupportedFields } from './warnings/unsupported.ts';
 export { warningsAbout } from './warnings/warnings.ts';

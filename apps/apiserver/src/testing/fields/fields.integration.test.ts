@@ -1,5 +1,6 @@
 import { apiVersionOf, resources, type Resource } from '@wherry/api';
-import { unsupportedFields, unsupportedVolumeTypes } from '@wherry/api/validation';
+import { unsupportedFields } from '@wherry/api/validation';
+import { unsupportedVolumeTypes } from '@wherry/api/volume-types';
 import { clone, mergePatch } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { codeSpansOf } from '@wherry/harness/pages/elements';

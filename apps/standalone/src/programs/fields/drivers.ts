@@ -1,6 +1,6 @@
 // The devices and volumes of a pod that need a driver on its node.
 import { withoutUnusedVolumes, type PersistentVolume, type Pod, type Volume } from '@wherry/api';
-import { unsupportedVolumeTypes } from '@wherry/api/validation';
+import { unsupportedVolumeTypes } from '@wherry/api/volume-types';
 import type { RestClient } from '@wherry/client';
 import {
   describeDynamicResourcesFailure,

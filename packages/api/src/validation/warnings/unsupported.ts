@@ -1,6 +1,7 @@
 import type { KubeObject, TemplateMeta } from '@wherry/apimachinery';
 import { localPath } from '../../logic/wherry/local-path.ts';
 import { classEnforcesSize, enforceSizeParameter } from '../../logic/wherry/volume-size-limit.ts';
+import { unsupportedVolumeTypes } from '../../logic/wherry/volume-types.ts';
 import type { StatefulSet } from '../../types/apps.ts';
 import type { CronJob } from '../../types/batch.ts';
 import type { PersistentVolumeClaim } from '../../types/core/persistent-volume-claim.ts';
@@ -68,28 +69,6 @@ const sliceFields: readonly Unsupported<EndpointSlice>[] = [
     ({ endpoints = [] }) => endpoints.some(({ deprecatedTopology }) => deprecatedTopology !== undefined),
   ],
 ];
-
-/** The types of volumes, in both pods and PersistentVolumes, that the kubelet cannot mount. */
-export const unsupportedVolumeTypes = [
-  'awsElasticBlockStore',
-  'azureDisk',
-  'azureFile',
-  'cephfs',
-  'cinder',
-  'fc',
-  'flexVolume',
-  'flocker',
-  'gcePersistentDisk',
-  'glusterfs',
-  'iscsi',
-  'photonPersistentDisk',
-  'portworxVolume',
-  'quobyte',
-  'rbd',
-  'scaleIO',
-  'storageos',
-  'vsphereVolume',
-] as const;
 
 const notMounted = 'Wherry cannot mount this type of volume, so pods that use it do not start';
 

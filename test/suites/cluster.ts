@@ -77,11 +77,11 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'play',
     level: 'all',
-    minutes: 3,
+    minutes: 4,
     files: 'test/cluster/play/{tutorials,bad-input,fields,images,courses,ingress,runtime-contract,stopping}.test.ts',
     covers: ['apps/standalone', 'deploy/simulated-images.yaml'],
     withoutRoot: true,
-    programs: ['kubectl-1.36', 'script:bsdutils'],
+    programs: ['curl', 'kubectl-1.36', 'script:bsdutils'],
   },
   {
     name: 'play-real',

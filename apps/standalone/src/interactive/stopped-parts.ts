@@ -11,7 +11,6 @@ import {
 import { deepEqual, isConflict, nameSelector } from '@wherry/apimachinery';
 import { EventRecorder, Informer, runWorkers, WorkQueue, type Clock, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
-import type { RunningComponents } from '../cluster/components.ts';
 import type { NodeShape } from '../nodes/node-object.ts';
 import { SimulatedNodes } from '../nodes/simulated-nodes.ts';
 
@@ -21,7 +20,11 @@ export interface PartsContext {
   readonly log: Logger;
   readonly nodes: SimulatedNodes;
   readonly nodeShape: NodeShape;
-  readonly components: RunningComponents;
+  readonly components: {
+    run(name: string, work: (signal: AbortSignal) => Promise<void>): void;
+    stop(name: string): Promise<void>;
+    start(name: string): Promise<void>;
+  };
   readonly startingComponents: ReadonlySet<string>;
   /** Receives the parts that are stopped, at the start and after each change. */
   readonly onStoppedParts?: ((parts: readonly string[]) => void) | undefined;

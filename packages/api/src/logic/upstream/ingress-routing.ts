@@ -1,6 +1,6 @@
 /** The rules by which an ingress controller chooses the backend of a request, as the API of Ingress defines them. */
 import type { HTTPIngressPath, Ingress, IngressBackend } from '../../types/networking.ts';
-import { coversHost } from '../wherry/ingress-certificates.ts';
+import { coversHost } from './host-wildcards.ts';
 
 export interface IngressMatch {
   readonly ingress: Ingress;

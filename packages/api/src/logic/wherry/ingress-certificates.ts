@@ -1,6 +1,9 @@
 /** The rules and records of the certificates of Ingresses, which controllers, `wherry addon` and `wherry why` share. */
 import type { ConfigMap } from '../../types/core/config.ts';
 import type { Ingress } from '../../types/networking.ts';
+import { coversHost, wildcardOf } from '../upstream/host-wildcards.ts';
+
+export { coversHost };
 
 export const ingressCertificates = {
   namespace: 'kube-system',
@@ -104,11 +107,6 @@ export function describeFailedOrder({ name, notAfter, error }: CertificateStatus
   return `the certificate for ${name} is valid until ${notAfter}, and was not renewed: ${error}`;
 }
 
-/** Whether a name in a certificate is valid for a host. A wildcard stands for one label. */
-export function coversHost(name: string, host: string): boolean {
-  return name === host || name === wildcardOf(host);
-}
-
 /** Returns the name of the certificate that serves a host. */
 export function certificateNameFor(host: string, { dns }: Pick<AcmeSettings, 'dns'>): string {
   const domains = dns?.domains ?? [];
@@ -156,8 +154,4 @@ export function acmeHostsOf(ingress: Ingress): string[] {
   if (isExcluded || !hasTraefikClass(ingress) || isChallengeRoute(ingress)) return [];
   const secrets = secretsByHost(ingress);
   return hostsOf(ingress).filter((host) => !secrets.has(host));
-}
-
-function wildcardOf(host: string): string {
-  return host.replace(/^[^.]+/, '*');
 }

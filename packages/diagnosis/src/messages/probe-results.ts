@@ -15,7 +15,8 @@ import {
 } from './failure.ts';
 import { findCause, findLoggedCause } from './find-cause.ts';
 import { explainLoopback, listenersOf, loopback } from './listeners.ts';
-import { mountsOf } from './mounts.ts';
+import { mountsOf, type Mount } from './mounts.ts';
+import { explainUnsimulatedWriter } from './unsimulated-writers.ts';
 
 /** The lines of this failure are the log of the container. */
 export interface ProbeFailure extends Failure {
@@ -26,6 +27,7 @@ export interface ProbeFailure extends Failure {
 }
 
 const startSeconds = 300;
+const pagesFolder = /\/(html|htdocs|www)$/;
 
 /** The first rule that explains a result counts. */
 export const probeRules = {
@@ -41,6 +43,8 @@ export const probeRules = {
 };
 
 export function explainProbeResult(failure: ProbeFailure): Cause | undefined {
+  const unsimulated = explainUnsimulatedWriter(failure, mountsWithMissingFile(failure));
+  if (unsimulated) return unsimulated;
   for (const rule of Object.values(probeRules)) {
     const cause = rule(failure);
     if (cause) return cause;
@@ -66,6 +70,14 @@ function changeProbe(failure: ProbeFailure, advice: string, change: (probe: Prob
 
 function statusIn(message: string): string | undefined {
   return capture(message, /^HTTP probe failed with statuscode: (\d+)/);
+}
+
+/** Returns the mounts that may lack a file which the probe needs. */
+function mountsWithMissingFile(failure: ProbeFailure): Mount[] {
+  const { probe, message } = failure;
+  const lacksPage = ['403', '404'].includes(statusIn(message) ?? '');
+  const command = probe.exec?.command?.join(' ') ?? '';
+  return mountsOf(failure).filter(({ path }) => (lacksPage && pagesFolder.test(path)) || command.includes(path));
 }
 
 function explainCommand(failure: ProbeFailure): Cause | undefined {
@@ -136,7 +148,7 @@ function explainStatus(failure: ProbeFailure): Cause | undefined {
   const { probe, container, lines, message } = failure;
   const status = statusIn(message);
   const path = probe.httpGet?.path;
-  const pages = mountsOf(failure).find((mount) => /\/(html|htdocs|www)$/.test(mount.path));
+  const pages = mountsOf(failure).find((mount) => pagesFolder.test(mount.path));
   if (status === '403' && pages && path === '/') {
     const text = `The mount of ${pages.title} hides the files of the image in ${pages.path}, and has no readable index.html.`;
     return likely(text, edit(failure, 'change mountPath, unless you can put an index.html into the volume'));

@@ -24,7 +24,7 @@ const greeting = 'Type \x1b[1mhelp\x1b[m, or try:\r\n  kubectl create deployment
 const maxOutputBytes = 2_000;
 const { signal: never } = new AbortController();
 
-/** As on the machine of `wherry play`, only NodePorts, port-forward and proxy lead into the cluster. */
+/** As on the machine of `wherry play`, only NodePorts, Ingresses, port-forward and proxy lead into the cluster. */
 const network: Network = {
   addresses: ['127.0.0.1'],
   query: () => 'outside',

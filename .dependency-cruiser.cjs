@@ -13,6 +13,7 @@ const ladder = {
   api: ['apimachinery'],
   cel: ['apimachinery'],
   'network-policy': ['api', 'apimachinery'],
+  'service-rules': ['node-iptables', 'network-policy', 'api', 'apimachinery'],
   scheduling: ['api', 'apimachinery'],
   diagnosis: ['network-policy', 'scheduling', 'api', 'apimachinery'],
   client: ['api', 'apimachinery'],
@@ -264,8 +265,8 @@ module.exports = {
     {
       name: 'only-the-iptables-backend-of-kube-proxy-knows-iptables',
       severity: 'error',
-      from: { path: `${proxy}(?!iptables/|ipvs/|testing/)` },
-      to: { path: '^packages/node-iptables/' },
+      from: { path: [`${proxy}(?!iptables/|ipvs/|testing/)`, '^packages/service-rules/src/(?!iptables/)'] },
+      to: { path: '^packages/(node-iptables|service-rules/src/iptables)/' },
     },
     {
       name: 'only-the-nftables-backend-of-kube-proxy-knows-nftables',

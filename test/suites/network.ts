@@ -10,7 +10,7 @@ export const networkSuites: readonly Suite[] = [
     covers: [
       'apps/kube-proxy',
       'apps/kubelet/src/{network,shared-export}',
-      'packages/{nftables,node-iptables}',
+      'packages/{nftables,node-iptables,service-rules}',
       'apps/wherry/src/checks',
     ],
     programs: ['firewalls', 'wireguard-go'],
@@ -20,7 +20,7 @@ export const networkSuites: readonly Suite[] = [
     level: 'all',
     minutes: 5,
     files: 'test/network/packets/*.test.ts',
-    covers: ['apps/{kube-proxy,cloud-controller-manager}', 'packages/network-policy'],
+    covers: ['apps/{kube-proxy,cloud-controller-manager}', 'packages/{network-policy,service-rules}'],
   },
   {
     name: 'packets-upstream',

@@ -9,8 +9,7 @@ import {
   type FlagTable,
   type FlagValues,
 } from '@wherry/daemon';
-import type { ApiEndpoint } from './core/api-endpoint.ts';
-import type { IpFamily } from './core/family.ts';
+import type { ApiEndpoint, IpFamily } from '@wherry/service-rules';
 
 /** The flags of kube-proxy. Names and defaults are the same as in upstream. */
 export const proxyFlags = {

@@ -1,6 +1,4 @@
-export type { ProxyConfig } from './core/config.ts';
-export { createModelBuilder, type ModelBuilder } from './core/model.ts';
-export type { ServiceView } from './core/service-model.ts';
+export { createModelBuilder, type ModelBuilder, type ProxyConfig, type ServiceView } from '@wherry/service-rules';
 export { toPolicyPod, type PolicyView } from '@wherry/network-policy';
 export { removeProxyRules } from './iptables/cleanup.ts';
 export { openNftablesBackend } from './nftables/backend.ts';

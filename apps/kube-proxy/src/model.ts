@@ -1,4 +1,3 @@
 // The model without its backends. The simulated network follows it.
-export { createModelBuilder } from './core/model.ts';
-export type { ServicePort } from './core/service-model.ts';
+export { createModelBuilder, type ServicePort } from '@wherry/service-rules';
 export { ServiceViews, sliceIndexers } from './shell/service-views.ts';

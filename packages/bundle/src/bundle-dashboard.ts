@@ -60,7 +60,7 @@ export async function readDataFiles(): Promise<(readonly [string, Buffer])[]> {
 
 /** Reads the source files to which the tour and the picture link. A link to a folder shows its README. */
 export async function readLinkedSources(): Promise<(readonly [string, Buffer])[]> {
-  const modules = ['tour/steps.ts', 'picture/view/about.ts'];
+  const modules = ['tour/steps.ts', 'picture/view/about.ts', 'picture/application/rules/sections.ts'];
   const texts = await Promise.all(modules.map((path) => readFile(join(page, path), 'utf8')));
   const paths = [...texts.join('').matchAll(/\bsource: '(.+?)'/g)].map((match) => match[1] as string);
   const read = (path: string) => readFile(join(checkoutRoot, path, path.endsWith('.ts') ? '' : 'README.md'));

@@ -38,7 +38,7 @@ export const protocol = (name: string): RulePart => headerPart('-p', name);
 /**
  * Creates the comment of a rule. Text after the first 255 bytes is cut off, because the kernel rejects longer comments.
  */
-export const comment = (text: string): RulePart => match('comment', option('--comment', cutToBytes(text, 255)));
+export const comment = (text: string): RulePart => match('comment', option('--comment', cutComment(text)));
 export const destinationPort = (protocolName: PortProtocol, port: number | string): RulePart =>
   match(protocolName, option('--dport', String(port)));
 export const conntrackState = (...states: readonly string[]): RulePart =>
@@ -89,12 +89,11 @@ function hex(value: number): string {
   return `0x${value.toString(16)}`;
 }
 
-function cutToBytes(text: string, limit: number): string {
-  const bytes = Buffer.from(text.replace(/[\0\n\r]/g, ' '));
-  return bytes.length <= limit
-    ? bytes.toString()
-    : bytes
-        .subarray(0, limit)
-        .toString()
-        .replace(/\uFFFD$/, '');
+const encoder = new TextEncoder();
+const commentBytes = new Uint8Array(255);
+
+function cutComment(text: string): string {
+  const line = text.replace(/[\0\n\r]/g, ' ');
+  // The encoder writes only whole characters.
+  return line.slice(0, encoder.encodeInto(line, commentBytes).read);
 }

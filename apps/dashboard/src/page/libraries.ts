@@ -18,6 +18,8 @@ const thirdParty = {
   '@lezer/lr': '@lezer/lr/dist/index.js',
   '@lezer/yaml': '@lezer/yaml/dist/index.js',
   '@marijn/find-cluster-break': '@marijn/find-cluster-break/src/index.js',
+  '@noble/hashes/sha2.js': '@noble/hashes/sha2.js',
+  '@noble/hashes/utils.js': '@noble/hashes/utils.js',
   '@xterm/addon-fit': '@xterm/addon-fit/lib/addon-fit.mjs',
   '@xterm/xterm': '@xterm/xterm/lib/xterm.mjs',
   crelt: 'crelt/index.js',
@@ -35,6 +37,7 @@ const thirdParty = {
 const ownPackages = {
   '@wherry/api/affinity-terms': '/packages/api/src/logic/upstream/affinity-terms.ts',
   '@wherry/api/ingress-certificates': '/packages/api/src/logic/wherry/ingress-certificates.ts',
+  '@wherry/api/load-balancer': '/packages/api/src/logic/wherry/load-balancer.ts',
   '@wherry/api/load-balancer-add-on': '/packages/api/src/logic/wherry/load-balancer-add-on.ts',
   '@wherry/api/pod-logic': '/packages/api/src/logic/pod-logic.ts',
   '@wherry/api/rbac': '/packages/api/src/logic/upstream/rbac.ts',
@@ -53,10 +56,14 @@ const ownPackages = {
   '@wherry/client/trace': '/packages/client/src/trace/index.ts',
   '@wherry/diagnosis': '/packages/diagnosis/src/index.ts',
   '@wherry/network-policy': '/packages/network-policy/src/index.ts',
+  '@wherry/node-iptables/rules': '/packages/node-iptables/src/rules.ts',
   '@wherry/rehearsal/outline': '/packages/rehearsal/src/outline.ts',
   '@wherry/rehearsal/report': '/packages/rehearsal/src/report.ts',
   '@wherry/rehearsal/wording': '/packages/rehearsal/src/wording.ts',
   '@wherry/scheduling': '/packages/scheduling/src/index.ts',
+  '@wherry/service-rules': '/packages/service-rules/src/index.ts',
+  '@wherry/service-rules/iptables': '/packages/service-rules/src/iptables/index.ts',
+  '#platform': '/packages/service-rules/src/platform/browser.ts',
 } as const;
 
 export const importMap: Readonly<Record<string, string>> = {

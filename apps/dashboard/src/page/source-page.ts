@@ -18,8 +18,10 @@ const folders: readonly (readonly [prefix: string, folder: string])[] = [
   ['/packages/client/src/', 'packages/client/src/'],
   ['/packages/diagnosis/src/', 'packages/diagnosis/src/'],
   ['/packages/network-policy/src/', 'packages/network-policy/src/'],
+  ['/packages/node-iptables/src/', 'packages/node-iptables/src/'],
   ['/packages/rehearsal/src/', 'packages/rehearsal/src/'],
   ['/packages/scheduling/src/', 'packages/scheduling/src/'],
+  ['/packages/service-rules/src/', 'packages/service-rules/src/'],
   ...libraryFolders.map((name) => [`/libraries/${name}/`, `node_modules/${name}/`] as const),
 ];
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { tourSteps } from '../../page/tour/steps.ts';
+import { sources } from '../../page/picture/application/rules/sections.ts';
 import { selectLines } from '../../page/picture/code/excerpt.ts';
 import { about } from '../../page/picture/view/about.ts';
 import { readSource } from './source-text.ts';
@@ -22,7 +23,9 @@ test.each([
 });
 
 test('all links of the picture and of the tour lead to a source', async () => {
-  const paths = [...tourSteps, ...Object.values(about)].flatMap(({ source }) => source ?? []);
+  const paths = [...tourSteps, ...Object.values(about), ...Object.values(sources)].flatMap(
+    ({ source }) => source ?? [],
+  );
   const missing = await Promise.all(paths.map(async (path) => ((await readSource(path)) === undefined ? path : [])));
   expect(missing.flat()).toEqual([]);
 });

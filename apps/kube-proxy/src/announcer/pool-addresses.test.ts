@@ -1,6 +1,6 @@
 import type { Node } from '@wherry/api';
 import { expect, test } from 'vitest';
-import type { ServiceView } from '../core/service-model.ts';
+import type { ServiceView } from '@wherry/service-rules';
 import { service, slice } from '../testing/scenarios.ts';
 import { addressOfLease, findInterfaceFor, leaseNameOf, poolAddresses, withoutAnnounced } from './pool-addresses.ts';
 

@@ -1,9 +1,7 @@
 import type { Node } from '@wherry/api';
 import { cidrContains, parseCidr, parseIp } from '@wherry/basics';
-import { addressIn, familyName, type IpFamily } from '../core/family.ts';
+import { addressIn, familyName, poolAddressesOf, type IpFamily, type ServiceView } from '@wherry/service-rules';
 import { isNodeEligible } from '../core/node.ts';
-import type { ServiceView } from '../core/service-model.ts';
-import { poolAddressesOf } from '../core/service-ports.ts';
 import { findIpv6Link } from './ipv6-links.ts';
 
 /**

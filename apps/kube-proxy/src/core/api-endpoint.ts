@@ -1,12 +1,6 @@
 import type { Service } from '@wherry/api';
 import { familyOf } from '@wherry/basics';
-import { addressIn } from './family.ts';
-
-/** The address of the API that the control planes announce, in its canonical spelling, and its only open TCP port. */
-export interface ApiEndpoint {
-  readonly address: string;
-  readonly port: number;
-}
+import { addressIn } from '@wherry/service-rules';
 
 /** Removes an address from a Service. Everybody who may write a Service could otherwise take the traffic of the API. */
 export function withoutAddress(service: Service, address: string): Service {

@@ -1,6 +1,4 @@
-import type { IpFamily } from './family.ts';
-import type { ProxyModel } from './model.ts';
-import type { SharedPort } from './service-model.ts';
+import type { IpFamily, ProxyModel, SharedPort } from '@wherry/service-rules';
 
 /**
  * Makes the kernel route and filter traffic as a model describes.

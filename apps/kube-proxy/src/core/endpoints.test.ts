@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { serviceModel } from '@wherry/service-rules';
 import { defaultConfig, service, slice } from '../testing/scenarios.ts';
-import { serviceModel } from './service-model.ts';
 
 /** Each text is an endpoint with hints: `node/zone`, where either part can be empty. With !, it is not ready. */
 function chosenOnNode1InZoneA(texts: string[], internalTrafficPolicy = 'Cluster'): string[] {

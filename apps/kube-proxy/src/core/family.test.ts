@@ -1,13 +1,10 @@
 import type { Pod } from '@wherry/api';
 import { describe, expect, test } from 'vitest';
 import { addressToNumber, cidrAddresses, difference, toCidrs, toPolicyPod } from '@wherry/network-policy';
+import { addressesIn, createModelBuilder, proxiedPorts, type IpFamily, type ServiceView } from '@wherry/service-rules';
 import { scenarioModel } from '../testing/ipv6.ts';
 import { defaultConfig, scenarios, service, slice } from '../testing/scenarios.ts';
-import { addressesIn, type IpFamily } from './family.ts';
-import { createModelBuilder } from './model.ts';
 import { nodePortAddresses } from './nodeport-addresses.ts';
-import type { ServiceView } from './service-model.ts';
-import { proxiedPorts } from './service-ports.ts';
 
 const ports = [{ name: 'http', port: 80 }];
 const modelOf = (family: IpFamily, ...views: ServiceView[]) =>

@@ -1,7 +1,4 @@
-import type { ProxyConfig } from './config.ts';
-import { addressIn, familyName } from './family.ts';
-import { clusterIPOf } from './service-ports.ts';
-import type { ServiceView } from './service-model.ts';
+import { addressIn, clusterIPOf, familyName, type ProxyConfig, type ServiceView } from '@wherry/service-rules';
 
 /** The health check of one Service on this node. Load balancers use it to decide whether to send traffic here. */
 export interface HealthCheck {

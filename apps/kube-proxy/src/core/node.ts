@@ -1,5 +1,5 @@
 import type { Node } from '@wherry/api';
-import { addressIn, cidrsIn, type IpFamily } from './family.ts';
+import { addressIn, cidrsIn, type IpFamily } from '@wherry/service-rules';
 
 /** Taint that the cluster autoscaler sets on a node before it removes the node. */
 const toBeDeletedTaint = 'ToBeDeletedByClusterAutoscaler';

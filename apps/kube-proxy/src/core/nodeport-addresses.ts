@@ -1,5 +1,5 @@
 import { cidrContains, mustParseCidr, mustParseIp, parseCidr } from '@wherry/basics';
-import { addressesIn, type IpFamily } from './family.ts';
+import { addressesIn, type IpFamily } from '@wherry/service-rules';
 
 /** IPv6 cannot route packets from its loopback address, and a link-local address is ambiguous without its interface. */
 const withoutNodePorts = ['::1/128', 'fe80::/10'].map(mustParseCidr);

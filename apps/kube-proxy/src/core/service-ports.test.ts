@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { proxiedPorts } from '@wherry/service-rules';
 import { defaultConfig, service, slice } from '../testing/scenarios.ts';
 import { simulatePacket } from '../testing/packet-simulation.ts';
 import { createRulePlanner } from '../testing/rule-planner.ts';
-import { proxiedPorts } from './service-ports.ts';
 
 test('reads the source ranges of a load balancer from the older annotation, unless the field is set', () => {
   const rangesOf = (loadBalancerSourceRanges?: string[]) => {

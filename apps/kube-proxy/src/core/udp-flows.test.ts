@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { parseConntrackFlows, findStaleUdpFlows, type UdpServicePort } from './udp-flows.ts';
+import type { UdpServicePort } from '@wherry/service-rules';
+import { parseConntrackFlows, findStaleUdpFlows } from './udp-flows.ts';
 
 const printed = `udp      17 29 src=10.244.0.9 dst=10.96.0.10 sport=40001 dport=53 src=10.244.0.5 dst=10.244.0.9 sport=53 dport=40001 [ASSURED] mark=0 use=1
 udp      17 29 src=10.244.0.9 dst=10.96.0.10 sport=40002 dport=53 src=10.244.0.6 dst=10.244.0.9 sport=53 dport=40002 mark=0 use=1

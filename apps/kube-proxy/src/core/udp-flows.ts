@@ -1,17 +1,5 @@
 import { joinHostPort } from '@wherry/basics';
-
-/**
- * The addresses and endpoints of a UDP port of a Service. As long as the Service does not change, the object stays the
- * same.
- */
-export interface UdpServicePort {
-  /** All addresses of the Service: cluster IP, external IPs and load balancer addresses. */
-  readonly addresses: readonly string[];
-  readonly port: number;
-  readonly nodePort?: number | undefined;
-  /** The endpoints that receive traffic, as address:port. */
-  readonly endpoints: readonly string[];
-}
+import type { UdpServicePort } from '@wherry/service-rules';
 
 /** A UDP flow in the kernel's connection tracking table. */
 export interface UdpFlow {

@@ -1,7 +1,7 @@
 import { Registry } from '@wherry/daemon/metrics';
 import { IptablesError } from '@wherry/node-iptables';
 import { expect, test } from 'vitest';
-import { createModelBuilder } from '../core/model.ts';
+import { createModelBuilder } from '@wherry/service-rules';
 import { defaultConfig } from '../testing/scenarios.ts';
 import { createIptablesBackend } from './backend.ts';
 

@@ -2,12 +2,9 @@ import { writeFile } from 'node:fs/promises';
 import type { Logger } from '@wherry/daemon';
 import { Counter, Gauge, type Registry } from '@wherry/daemon/metrics';
 import { Iptables, IptablesError } from '@wherry/node-iptables';
+import { cacheByObject, familyName, type IpFamily, type SharedPort } from '@wherry/service-rules';
+import { canaryChain, freePortList, type Balancer } from '@wherry/service-rules/iptables';
 import type { ProxyBackend } from '../core/backend.ts';
-import { cacheByObject } from '../core/cache-by-object.ts';
-import { familyName, type IpFamily } from '../core/family.ts';
-import type { SharedPort } from '../core/service-model.ts';
-import type { Balancer } from './balancer.ts';
-import { canaryChain, freePortList } from './chain-names.ts';
 import { Proxier } from './proxier.ts';
 
 /** @throws {IptablesError} if the host has no usable iptables */

@@ -1,7 +1,7 @@
 import { diff, Iptables, IptablesError, type ObservedRules } from '@wherry/node-iptables';
+import type { IpFamily } from '@wherry/service-rules';
+import { chainOwnership } from '@wherry/service-rules/iptables';
 import type { CleanupOptions } from '../core/backend.ts';
-import type { IpFamily } from '../core/family.ts';
-import { chainOwnership } from './chain-names.ts';
 
 /**
  * Removes the chains of kube-proxy from both iptables backends. Rules of other programs stay.

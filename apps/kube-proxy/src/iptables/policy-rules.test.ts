@@ -4,9 +4,9 @@ import type { RuleSet } from '@wherry/node-iptables';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { addressToNumber, policyModel, toPolicyPod, type PolicyView, trimPodForPolicies } from '@wherry/network-policy';
+import { policyRules } from '@wherry/service-rules/iptables';
 import { isAllowedByPolicyRules } from '../testing/packet-simulation.ts';
 import { type PolicyCluster, type Connection, isConnectionAllowed } from '../testing/policy-oracle.ts';
-import { policyRules } from './policy-rules.ts';
 import { inIPv6 } from '../testing/ipv6.ts';
 import { cases } from '@wherry/harness/cases';
 

@@ -1,9 +1,8 @@
 import { diff, IptablesError, type ObservedRules, parseSave } from '@wherry/node-iptables';
 import { describe, expect, test } from 'vitest';
-import { createModelBuilder } from '../core/model.ts';
-import { chainOwnership } from './chain-names.ts';
+import { createModelBuilder, type ServiceView } from '@wherry/service-rules';
+import { chainOwnership } from '@wherry/service-rules/iptables';
 import { policyScenario } from '../testing/policy-scenario.ts';
-import type { ServiceView } from '../core/service-model.ts';
 import { createRulePlanner } from '../testing/rule-planner.ts';
 import { defaultConfig, service, slice } from '../testing/scenarios.ts';
 import { Proxier } from './proxier.ts';

@@ -9,10 +9,8 @@ import {
   ownsChain,
   type RuleSet,
 } from '@wherry/node-iptables';
-import type { ProxyModel } from '../core/model.ts';
-import { type Balancer, randomBalancer } from './balancer.ts';
-import { chainOwnership } from './chain-names.ts';
-import { proxyRules } from './rule-set.ts';
+import type { ProxyModel } from '@wherry/service-rules';
+import { chainOwnership, proxyRules, randomBalancer, type Balancer } from '@wherry/service-rules/iptables';
 
 export interface SyncResult extends Difference {
   /** Number of kube-proxy's rules by table: `installed` counts all of them, `written` those that this sync wrote. */

@@ -1,8 +1,8 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { diff, type ObservedRules } from '@wherry/node-iptables';
 import { describe, expect, test } from 'vitest';
-import { endpointChain, chainOwnership, servicePortChain } from './chain-names.ts';
-import type { ServiceView } from '../core/service-model.ts';
+import { chainOwnership, endpointChain, servicePortChain } from '@wherry/service-rules/iptables';
+import type { ServiceView } from '@wherry/service-rules';
 import { createRulePlanner } from '../testing/rule-planner.ts';
 import { defaultConfig, scenarios, service, slice } from '../testing/scenarios.ts';
 

@@ -1,9 +1,9 @@
 import { loadBalancer, type Service } from '@wherry/api';
 import { renderRule } from '@wherry/node-iptables';
 import { describe, expect, test } from 'vitest';
+import type { ServiceView } from '@wherry/service-rules';
 import { simulatePacket } from '../testing/packet-simulation.ts';
 import { defaultConfig, slice } from '../testing/scenarios.ts';
-import type { ServiceView } from '../core/service-model.ts';
 import { createRulePlanner } from '../testing/rule-planner.ts';
 
 const nodeAddress = '192.168.1.1';

@@ -1,7 +1,7 @@
 import type { Logger } from '@wherry/daemon';
 import type { Registry } from '@wherry/daemon/metrics';
+import type { IpFamily } from '@wherry/service-rules';
 import type { ProxyBackend } from '../core/backend.ts';
-import type { IpFamily } from '../core/family.ts';
 import { openIptablesBackend } from '../iptables/backend.ts';
 import * as kernel from './kernel.ts';
 import { ipvsBalancer } from './rules.ts';

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { familyOf, ProgramError, runProgram } from '@wherry/basics';
-import type { IpFamily } from '../core/family.ts';
+import type { IpFamily } from '@wherry/service-rules';
 import { type ListedServers, parseServers, type Scheduler } from './server-changes.ts';
 
 /** Marks the routes of kube-proxy, and thereby the virtual servers at their addresses. The kubelet's routes have 201. */

@@ -1,10 +1,15 @@
 import * as r from '@wherry/node-iptables';
 import { hostCidr } from '@wherry/basics';
 import type { DesiredTable, Rule } from '@wherry/node-iptables';
-import { cacheByObject } from '../core/cache-by-object.ts';
-import type { ServiceModel } from '../core/service-model.ts';
-import type { Balancer } from '../iptables/balancer.ts';
-import * as names from '../iptables/chain-names.ts';
+import { cacheByObject, type ServiceModel } from '@wherry/service-rules';
+import {
+  markMasqueradeChain,
+  policyChain,
+  postroutingChain,
+  servicesChain,
+  sourceRangesChain,
+  type Balancer,
+} from '@wherry/service-rules/iptables';
 import { virtualServersOf } from './virtual-servers.ts';
 
 /**
@@ -17,19 +22,19 @@ export const ipvsBalancer: Balancer = {
       .filter((server) => server.servicePort === port && server.isLocal === isLocal)
       .flatMap(({ address }) => [
         // The cluster IP is a local address, so the host's own connections to it also come from it.
-        r.rule(r.comment(port.title), r.source(hostCidr(port.clusterIP)), r.jump(names.markMasqueradeChain)),
+        r.rule(r.comment(port.title), r.source(hostCidr(port.clusterIP)), r.jump(markMasqueradeChain)),
         r.rule(r.comment(`${port.title} virtual server`), r.protocol(port.protocol), r.dnat(address)),
       ]),
   chains: () => [],
   complete: ({ nat, filter, mangle }, { services }) => ({
-    nat: nat && prepend(nat, names.postroutingChain, services.flatMap(hairpinRules)),
-    filter: filter && prepend(filter, names.sourceRangesChain, [...services.flatMap(inputRules), toRefusals]),
+    nat: nat && prepend(nat, postroutingChain, services.flatMap(hairpinRules)),
+    filter: filter && prepend(filter, sourceRangesChain, [...services.flatMap(inputRules), toRefusals]),
     mangle: mangle && withOutputJump(mangle),
   }),
 };
 
 const isLocalSource = r.sourceType('LOCAL');
-const toRefusals = r.rule(r.destinationType('LOCAL'), r.jump(names.servicesChain));
+const toRefusals = r.rule(r.destinationType('LOCAL'), r.jump(servicesChain));
 
 /** A pod would drop packets from its own address. Its address is known only after IPVS has chosen the endpoint. */
 const hairpinRules = cacheByObject(({ ports }: ServiceModel): Rule[] => {
@@ -40,7 +45,7 @@ const hairpinRules = cacheByObject(({ ports }: ServiceModel): Rule[] => {
       r.source(cidr),
       r.destination(cidr),
       r.not(isLocalSource),
-      r.jump(names.markMasqueradeChain),
+      r.jump(markMasqueradeChain),
     ),
   );
 });
@@ -70,7 +75,7 @@ function withOutputJump(policies: DesiredTable): DesiredTable {
   const rule = r.rule(
     r.comment('kubernetes network policies after virtual servers'),
     r.match('addrtype', ...['--src-type', '--dst-type'].map((name) => ({ name, values: ['LOCAL'], negated: true }))),
-    r.jump(names.policyChain),
+    r.jump(policyChain),
   );
   return { ...policies, jumps: [...policies.jumps, { chain: 'OUTPUT', place: 'first', rule }] };
 }

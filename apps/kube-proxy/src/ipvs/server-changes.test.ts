@@ -1,6 +1,6 @@
 import type { Service } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { createModelBuilder } from '../core/model.ts';
+import { createModelBuilder } from '@wherry/service-rules';
 import { defaultConfig, service, slice } from '../testing/scenarios.ts';
 import { parseServers, serverUpdates, unwantedServers } from './server-changes.ts';
 import { virtualServersOf } from './virtual-servers.ts';

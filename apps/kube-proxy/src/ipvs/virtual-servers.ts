@@ -1,7 +1,5 @@
 import { joinHostPort } from '@wherry/basics';
-import { cacheByObject } from '../core/cache-by-object.ts';
-import { endpointText } from '../core/endpoints.ts';
-import type { ServiceModel, ServicePort } from '../core/service-model.ts';
+import { cacheByObject, endpointText, type ServiceModel, type ServicePort } from '@wherry/service-rules';
 
 /** A virtual server at the cluster IP of a Service. All traffic of a port with one traffic policy passes it. */
 export interface VirtualServer {

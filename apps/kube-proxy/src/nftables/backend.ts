@@ -1,10 +1,8 @@
 import type { Logger } from '@wherry/daemon';
 import { Counter, type Registry } from '@wherry/daemon/metrics';
 import { Nftables, NftablesError, type NftablesOptions, type Table } from '@wherry/nftables';
+import { cacheByObject, familyName, type IpFamily, type SharedPort } from '@wherry/service-rules';
 import type { ProxyBackend } from '../core/backend.ts';
-import { cacheByObject } from '../core/cache-by-object.ts';
-import { familyName, type IpFamily } from '../core/family.ts';
-import type { SharedPort } from '../core/service-model.ts';
 import { baseItems, sets, usedByHost } from './base-items.ts';
 import { chain, commandsFor, type Item } from './items.ts';
 import { policyItems } from './policy-items.ts';

@@ -1,5 +1,4 @@
-import type { ProxyConfig } from '../core/config.ts';
-import type { ProxyModel } from '../core/model.ts';
+import type { ProxyConfig, ProxyModel } from '@wherry/service-rules';
 import { chain, declaration, element, hook, type Item } from './items.ts';
 import { destination, destinationType, familySyntax, hexadecimal, range } from './syntax.ts';
 

@@ -10,7 +10,7 @@ import {
   type PolicySet,
   allPorts,
 } from '@wherry/network-policy';
-import type { IpFamily } from '../core/family.ts';
+import type { IpFamily } from '@wherry/service-rules';
 import { chain, declaration, element, hook, type Item } from './items.ts';
 import { familySyntax, identifier, protocolNumbers, range } from './syntax.ts';
 

@@ -1,8 +1,12 @@
 import { comment } from '@wherry/nftables';
-import { cacheByObject } from '../core/cache-by-object.ts';
-import type { ProxyConfig } from '../core/config.ts';
-import { endpointText, type ProxyEndpoint } from '../core/endpoints.ts';
-import type { ServiceModel, ServicePort } from '../core/service-model.ts';
+import {
+  cacheByObject,
+  endpointText,
+  type ProxyConfig,
+  type ProxyEndpoint,
+  type ServiceModel,
+  type ServicePort,
+} from '@wherry/service-rules';
 import { rejectChain, sets } from './base-items.ts';
 import { chain, declaration, element, type Item } from './items.ts';
 import {

@@ -1,5 +1,4 @@
-import type { IpFamily } from '../core/family.ts';
-import type { PortProtocol } from '../core/service-ports.ts';
+import type { IpFamily, PortProtocol } from '@wherry/service-rules';
 
 /** The words and values that differ between the families. */
 export const familySyntax = {

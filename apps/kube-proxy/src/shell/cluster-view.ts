@@ -9,12 +9,9 @@ import {
   type ServiceCIDR,
 } from '@wherry/api';
 import { Informer, type RestClient } from '@wherry/client';
+import { cidrsIn, clusterIPOf, type IpFamily, type ModelContext, type ServiceView } from '@wherry/service-rules';
 import { withoutAddress } from '../core/api-endpoint.ts';
 import { podCidrOf } from '../core/node.ts';
-import { cidrsIn, type IpFamily } from '../core/family.ts';
-import { clusterIPOf } from '../core/service-ports.ts';
-import type { ModelContext } from '../core/model.ts';
-import type { ServiceView } from '../core/service-model.ts';
 import { PolicyWatch } from './policy-watch.ts';
 import { ServiceViews, sliceIndexers } from './service-views.ts';
 

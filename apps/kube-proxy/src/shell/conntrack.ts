@@ -1,7 +1,7 @@
 import { networkInterfaces } from 'node:os';
 import { ProgramError, runProgram } from '@wherry/basics';
-import type { IpFamily } from '../core/family.ts';
-import { parseConntrackFlows, findStaleUdpFlows, type UdpServicePort } from '../core/udp-flows.ts';
+import type { IpFamily, UdpServicePort } from '@wherry/service-rules';
+import { parseConntrackFlows, findStaleUdpFlows } from '../core/udp-flows.ts';
 
 /** Maximum number of different flows that one call of clean() ends. The next call ends the rest. */
 const maxFlowsPerPass = 500;

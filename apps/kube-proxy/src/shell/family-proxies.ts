@@ -1,5 +1,5 @@
 import type { EndpointSlice } from '@wherry/api';
-import type { IpFamily } from '../core/family.ts';
+import type { IpFamily } from '@wherry/service-rules';
 import { FamilyProxy, type FamilyProxyOptions } from './family-proxy.ts';
 
 /**

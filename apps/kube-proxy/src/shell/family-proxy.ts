@@ -1,8 +1,8 @@
 import type { EndpointSlice } from '@wherry/api';
 import { tracing } from '@wherry/basics';
 import type { Logger } from '@wherry/daemon';
+import { familyName, type IpFamily } from '@wherry/service-rules';
 import type { ProxyBackend } from '../core/backend.ts';
-import { familyName, type IpFamily } from '../core/family.ts';
 import { ProgrammingLatency } from '../core/programming-latency.ts';
 import type { ProxyFlags } from '../flags.ts';
 import type { ClusterView } from './cluster-view.ts';

@@ -1,8 +1,8 @@
 import { open } from 'node:fs/promises';
 import type { Logger } from '@wherry/daemon';
+import type { SharedPort } from '@wherry/service-rules';
 import type { ProxyBackend } from '../core/backend.ts';
 import { type HostPort, parseUsedPorts } from '../core/host-sockets.ts';
-import type { SharedPort } from '../core/service-model.ts';
 
 const checkEveryMs = 1_000;
 /** Time for which a port still counts as used after its process has closed it, so that the process can restart. */

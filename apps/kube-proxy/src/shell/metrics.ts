@@ -1,5 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from '@wherry/daemon/metrics';
-import { familyName, type IpFamily } from '../core/family.ts';
+import { familyName, type IpFamily } from '@wherry/service-rules';
 
 /**
  * Upper bounds of the histogram buckets in seconds, as in upstream: steps of 1 second up to 60, of 5 seconds up to 115,

@@ -1,7 +1,7 @@
 import type { Logger } from '@wherry/daemon';
 import type { Registry } from '@wherry/daemon/metrics';
+import type { IpFamily } from '@wherry/service-rules';
 import type { CleanupOptions, ProxyBackend } from '../core/backend.ts';
-import type { IpFamily } from '../core/family.ts';
 import { ipvsSchedulerOf, type ProxyFlags } from '../flags.ts';
 
 /** A value of --proxy-mode. The code of a mode is loaded when it is needed. */

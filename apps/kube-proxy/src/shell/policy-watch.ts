@@ -1,7 +1,7 @@
 import { namespaces, networkPolicies, pods, type Namespace, type NetworkPolicy, type Pod } from '@wherry/api';
 import { Informer, type RestClient } from '@wherry/client';
 import { type PolicyPod, toPolicyPod, type PolicyView, trimPodForPolicies } from '@wherry/network-policy';
-import type { IpFamily } from '../core/family.ts';
+import type { IpFamily } from '@wherry/service-rules';
 
 export interface PolicyWatchOptions {
   /** Called when a policy, or a pod or namespace that policies depend on, has changed. */

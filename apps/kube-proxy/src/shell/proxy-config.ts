@@ -1,11 +1,10 @@
 import { hostname, networkInterfaces } from 'node:os';
 import type { Node } from '@wherry/api';
+import { addressesIn, addressIn, cidrsIn, type IpFamily, type ProxyConfig } from '@wherry/service-rules';
 import { announcedIpv6Addresses, findIpv6Link } from '../announcer/ipv6-links.ts';
 import { withoutAnnounced } from '../announcer/pool-addresses.ts';
-import type { ProxyConfig } from '../core/config.ts';
 import { podCidrOf, primaryAddress } from '../core/node.ts';
 import { nodePortAddresses } from '../core/nodeport-addresses.ts';
-import { addressesIn, addressIn, cidrsIn, type IpFamily } from '../core/family.ts';
 import { apiEndpointOf, hasLocalhostNodePorts, type ProxyFlags } from '../flags.ts';
 
 /** Returns the name of this node: --hostname-override or the hostname, in lower case as in the kubelet. */

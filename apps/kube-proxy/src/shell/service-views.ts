@@ -1,6 +1,6 @@
 import type { EndpointSlice, Service } from '@wherry/api';
 import { type Informer, keyOf } from '@wherry/client';
-import type { ServiceView } from '../core/service-model.ts';
+import type { ServiceView } from '@wherry/service-rules';
 
 const serviceNameLabel = 'kubernetes.io/service-name';
 

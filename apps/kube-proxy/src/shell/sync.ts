@@ -1,12 +1,16 @@
 import type { Node } from '@wherry/api';
 import type { Logger } from '@wherry/daemon';
+import {
+  createModelBuilder,
+  type ModelBuilder,
+  type ModelContext,
+  type ProxyConfig,
+  type ServiceView,
+  type UdpServicePort,
+} from '@wherry/service-rules';
 import type { ProxyBackend } from '../core/backend.ts';
-import type { ProxyConfig } from '../core/config.ts';
 import { type ProgrammingLatency, secondsSince } from '../core/programming-latency.ts';
 import { healthChecks } from '../core/health-checks.ts';
-import { createModelBuilder, type ModelBuilder, type ModelContext } from '../core/model.ts';
-import type { ServiceView } from '../core/service-model.ts';
-import type { UdpServicePort } from '../core/udp-flows.ts';
 import type { UdpFlowCleaner } from './conntrack.ts';
 import type { HealthCheckServers } from './health-check-servers.ts';
 import type { HostPorts } from './host-ports.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
-import type { IpFamily } from '../core/family.ts';
+import type { IpFamily } from '@wherry/service-rules';
 import type { ProxyFlags } from '../flags.ts';
 
 /** A sysctl with the value that kube-proxy needs. */

@@ -1,7 +1,6 @@
 import { mustParseIp } from '@wherry/basics';
 import type { PolicyView } from '@wherry/network-policy';
-import { addressesIn, cidrsIn, type IpFamily } from '../core/family.ts';
-import { createModelBuilder, type ProxyModel } from '../core/model.ts';
+import { addressesIn, cidrsIn, createModelBuilder, type IpFamily, type ProxyModel } from '@wherry/service-rules';
 import { defaultConfig, type Scenario } from './scenarios.ts';
 
 const network = mustParseIp('fd00::').value;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { ServiceView } from '@wherry/service-rules';
 import { type Packet, simulatePacket } from './packet-simulation.ts';
-import type { ServiceView } from '../core/service-model.ts';
 import { createRulePlanner } from './rule-planner.ts';
 import { defaultConfig, service, slice } from './scenarios.ts';
 import { cases } from '@wherry/harness/cases';

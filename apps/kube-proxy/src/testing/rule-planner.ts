@@ -1,7 +1,6 @@
 import type { RuleSet } from '@wherry/node-iptables';
-import type { ProxyConfig } from '../core/config.ts';
-import { createModelBuilder, type ModelBuilder } from '../core/model.ts';
-import { proxyRules } from '../iptables/rule-set.ts';
+import { createModelBuilder, type ModelBuilder, type ProxyConfig } from '@wherry/service-rules';
+import { proxyRules } from '@wherry/service-rules/iptables';
 
 /** Returns a function that turns the objects of a cluster into iptables rules. */
 export function createRulePlanner(config: ProxyConfig): (...objects: Parameters<ModelBuilder>) => RuleSet {

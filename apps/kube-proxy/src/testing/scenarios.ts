@@ -1,8 +1,6 @@
 import type { EndpointSlice, Service, ServicePort } from '@wherry/api';
-import type { ProxyConfig } from '../core/config.ts';
+import type { ModelContext, ProxyConfig, ServiceView } from '@wherry/service-rules';
 import { policyScenario } from './policy-scenario.ts';
-import type { ModelContext } from '../core/model.ts';
-import type { ServiceView } from '../core/service-model.ts';
 
 /** Services and settings for a test. The expected rules are in testdata/<name>.rules. */
 export interface Scenario {

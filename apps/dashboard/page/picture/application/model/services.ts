@@ -11,18 +11,19 @@ export interface EndpointItem {
 export interface ServiceItem extends Item {
   /** Undefined if an Ingress names the Service, but it does not exist or may not be read. */
   readonly object: Service | undefined;
-  readonly slices: readonly EndpointSlice[];
+  /** Undefined if the user may not list EndpointSlices. */
+  readonly slices: readonly EndpointSlice[] | undefined;
   /** Such as "10.96.0.7:80". */
   readonly address: string;
   readonly endpoints: readonly EndpointItem[];
-  /** Such as "2 of 3 endpoints ready". */
+  /** Such as "2/3 endpoints ready". */
   readonly summary: string;
   readonly isBroken: boolean;
 }
 
 export interface IngressRoute {
-  /** Such as "shop.example.com/cart". */
-  readonly text: string;
+  readonly host: string;
+  readonly path: string;
   readonly service: Item;
   /** Set if the Service does not exist, or lacks the port. */
   readonly problem: string | undefined;
@@ -65,13 +66,12 @@ export function findServices(objects: ApplicationObjects): { services: ServiceIt
 
 function serviceItemOf(object: Service, slices: readonly EndpointSlice[] | undefined): ServiceItem {
   const endpoints = endpointsOf(slices ?? []);
-  const common = { ...itemOf('Service', object.metadata), object, slices: slices ?? [], endpoints };
+  const common = { ...itemOf('Service', object.metadata), object, slices, endpoints };
   const address = describeAddress(object);
   if (slices === undefined || object.spec.type === 'ExternalName')
     return { ...common, address, summary: '', isBroken: false };
   const ready = endpoints.filter(({ isReady }) => isReady).length;
-  const noun = endpoints.length === 1 ? 'endpoint' : 'endpoints';
-  const summary = endpoints.length === 0 ? 'No endpoints' : `${ready} of ${endpoints.length} ${noun} ready`;
+  const summary = endpoints.length === 0 ? 'No endpoints' : `${ready}/${endpoints.length} endpoints ready`;
   return { ...common, address, summary, isBroken: ready === 0 };
 }
 
@@ -100,24 +100,21 @@ function describeAddress({ spec }: Service): string {
 function ingressItemOf(ingress: Ingress, services: ReadonlyMap<string, ServiceItem> | undefined): IngressItem {
   const { metadata, spec } = ingress;
   const routes: IngressRoute[] = [];
-  const add = (text: string, { service: target }: Backend = {}): void => {
+  const add = (host: string, path: string, { service: target }: Backend = {}): void => {
     if (target === undefined) return;
     const service = itemOf('Service', { namespace: metadata.namespace, name: target.name });
-    routes.push({ text, service, problem: services && findProblem(target, services.get(service.id)?.object) });
+    routes.push({ host, path, service, problem: services && findProblem(target, services.get(service.id)?.object) });
   };
-  for (const { host = '*', http } of spec?.rules ?? []) {
-    for (const { path = '/', backend } of http?.paths ?? []) add(host + path, backend);
+  for (const { host = 'any host', http } of spec?.rules ?? []) {
+    for (const { path = '/', backend } of http?.paths ?? []) add(host, path, backend);
   }
-  add('default backend', spec?.defaultBackend);
+  add('other requests', '', spec?.defaultBackend);
   return { ...itemOf('Ingress', metadata), routes };
 }
 
-function findProblem(
-  { name, port }: NonNullable<Backend['service']>,
-  service: Service | undefined,
-): string | undefined {
-  if (service === undefined) return `no Service ${name}`;
+function findProblem({ port }: NonNullable<Backend['service']>, service: Service | undefined): string | undefined {
+  if (service === undefined) return 'no such Service';
   if (service.spec.type === 'ExternalName') return undefined;
   const hasPort = service.spec.ports?.some((one) => (port?.name ? one.name === port.name : one.port === port?.number));
-  return hasPort ? undefined : `${name} has no port ${port?.name || port?.number}`;
+  return hasPort ? undefined : `no port ${port?.name || port?.number}`;
 }

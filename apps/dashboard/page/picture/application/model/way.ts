@@ -31,7 +31,7 @@ export function wayOf(connection: TraceConnection): Step[] {
   if (stoppedAt === undefined) return steps;
   const index = steps.findIndex(({ place }) => place === stoppedAt);
   const reason = connection.reason ?? `the connection was ${connection.outcome}`;
-  return [...steps.slice(0, index), { ...steps[index]!, text: `Stopped here: ${reason}.`, isFailure: true }];
+  return [...steps.slice(0, index), { ...steps[index]!, text: `is where it stops: ${reason}.`, isFailure: true }];
 }
 
 /** Returns a short name of a request, such as "client → web:80". */
@@ -42,7 +42,7 @@ export function titleOf({ from, to, service, dnsName, ingress, address, port, st
   return `${source} → ${joinHostPort(dnsName ?? nameIn(service) ?? to?.name ?? address, port)}`;
 }
 
-/** Older simulations report only the outcome. */
+/** A failure without a place gets the most likely one. */
 function placeOfFailure({ stoppedAt, outcome, to }: TraceConnection): Place | undefined {
   if (stoppedAt !== undefined || outcome === 'connected') return stoppedAt;
   if (outcome === 'dropped') return 'network';
@@ -52,25 +52,25 @@ function placeOfFailure({ stoppedAt, outcome, to }: TraceConnection): Place | un
 function clientStep(connection: TraceConnection): Step {
   const { from, dnsName, ingress, address, port } = connection;
   const step = { place: 'client', id: clientId, title: from ? `Pod ${from.name}` : 'Your machine' } as const;
-  if (dnsName !== undefined) return { ...step, text: `Asks DNS for ${dnsName}.` };
-  if (ingress !== undefined) return { ...step, text: `Requests ${ingress.host}${ingress.path}.` };
-  if (isPortForward(connection)) return { ...step, text: `Uses a port-forward to port ${port}.` };
-  return { ...step, text: `Connects to ${joinHostPort(address, port)}.` };
+  if (dnsName !== undefined) return { ...step, text: `asks DNS for ${dnsName}.` };
+  if (ingress !== undefined) return { ...step, text: `requests ${ingress.host}${ingress.path}.` };
+  if (isPortForward(connection)) return { ...step, text: `uses a port-forward to port ${port}.` };
+  return { ...step, text: `connects to ${joinHostPort(address, port)}.` };
 }
 
 function dnsStep({ dnsName, address, ingress, stoppedAt }: TraceConnection): Step | undefined {
   if (dnsName === undefined && stoppedAt !== 'dns') return undefined;
   const text =
-    ingress === undefined ? `Answers with ${address}.` : 'Answers with the address of the ingress controller.';
+    ingress === undefined ? `answers with ${address}.` : 'answers with the address of the ingress controller.';
   return { place: 'dns', id: dnsId, title: 'DNS', text };
 }
 
-function ingressStep({ ingress, service, stoppedAt }: TraceConnection): Step | undefined {
+function ingressStep({ ingress, stoppedAt }: TraceConnection): Step | undefined {
   if (ingress === undefined && stoppedAt !== 'ingress') return undefined;
   const name = ingress?.name;
   if (name === undefined)
-    return { place: 'ingress', id: undefined, title: 'Ingress controller', text: 'Answers itself.' };
-  const text = `The ingress controller follows its rule to Service ${nameIn(service)}.`;
+    return { place: 'ingress', id: undefined, title: 'The ingress controller', text: 'answers itself.' };
+  const text = `has a rule for it, which the ingress controller follows.`;
   return { place: 'ingress', id: `Ingress/${name}`, title: `Ingress ${nameIn(name)}`, text };
 }
 
@@ -78,12 +78,17 @@ function serviceStep(connection: TraceConnection): Step | undefined {
   const { service, ingress } = connection;
   if (service === undefined && placeOfFailure(connection) !== 'service') return undefined;
   const id = service && `Service/${service}`;
-  const title = service === undefined ? "kube-proxy's rules" : `Service ${nameIn(service)}`;
+  const title = service === undefined ? 'The kernel' : `Service ${nameIn(service)}`;
   if (ingress !== undefined) {
-    const text = 'Only lists the endpoints. The controller connects to one directly, without kube-proxy.';
+    const text = 'only lists the endpoints. The controller connects to one directly, without kube-proxy.';
     return { place: 'service', id, title, text, isBypassed: true };
   }
-  return { place: 'service', id, title, text: "The kernel applies kube-proxy's rules, which pick one endpoint." };
+  return {
+    place: 'service',
+    id,
+    title,
+    text: 'has rules from kube-proxy. The kernel applies them, and picks an endpoint.',
+  };
 }
 
 /** The network is worth a step only if it has lost the packets. They were on their way to the pod. */
@@ -93,7 +98,7 @@ function networkStep(connection: TraceConnection): Step | undefined {
   return {
     place: 'network',
     id: to && itemOf('Pod', to).id,
-    title: to ? `On the way to ${to.name}` : 'Network',
+    title: to ? `The network before ${to.name}` : 'The network',
     text: '',
   };
 }
@@ -101,8 +106,8 @@ function networkStep(connection: TraceConnection): Step | undefined {
 function podStep(connection: TraceConnection): Step {
   const { to, service } = connection;
   if (to === undefined)
-    return { place: 'pod', id: undefined, title: 'The address', text: 'Belongs to no simulated pod.' };
-  const text = `Accepts the connection on ${to.node}.${service === undefined ? ' kube-proxy has no part in it.' : ''}`;
+    return { place: 'pod', id: undefined, title: 'The address', text: 'belongs to no simulated pod.' };
+  const text = `accepts the connection on ${to.node}.${service === undefined ? ' kube-proxy has no part in it.' : ''}`;
   return { place: 'pod', id: itemOf('Pod', to).id, title: `Pod ${to.name}`, text };
 }
 

@@ -61,7 +61,11 @@ function IngressCard({ item, scene }: Props<IngressItem>): VNode {
   return html`<div class="application-card" ...${anchorOf(item.id, scene.steps)}>
     <${Heading} item=${item} icon="ingress"><${Name} item=${item} /><//>
     ${shown.map(
-      ({ text, service, problem }) => html`<p title=${`${text} → Service ${service.name}`}>${text}</p>
+      (
+        { host, path, service, problem },
+        index,
+      ) => html`${host !== shown[index - 1]?.host && html`<${Line} text=${host} />`}
+        <${Line} text=${`${path} → ${service.name}`} />
         ${problem !== undefined && html`<p class="application-fault">${problem}</p>`}`,
     )}
     <${More} count=${hidden.length} />
@@ -80,7 +84,7 @@ function ServiceCard({ item, scene }: Props<ServiceItem>): VNode {
   const selector = Object.entries(object.spec.selector ?? {}).map((pair) => pair.join('='));
   const outside = endpoints.filter(({ pod }) => pod === undefined).map((one) => one.address);
   const nodePorts = (object.spec.ports ?? []).flatMap(({ nodePort }) => nodePort ?? []);
-  const line = (text: string): VNode => html`<p title=${text}>${text}</p>`;
+  const line = (text: string): VNode => html`<${Line} text=${text} />`;
   return html`<div class="application-card service" ...${anchor}>
     <${Heading} item=${item} icon="service"><b title=${name}>${name}</b><//>
     ${line(address)}
@@ -89,7 +93,7 @@ function ServiceCard({ item, scene }: Props<ServiceItem>): VNode {
     ${isBroken && endpoints.length === 0 && selector.length > 0 && line(`selects ${selector.join(',')}`)}
     ${outside.length > 0 && line(`at ${outside.slice(0, limits.pods).join(', ')}`)}
     <button class="application-rules-button" aria-haspopup="dialog" aria-label=${`kube-proxy's rules for Service ${name}`}
-      onClick=${() => scene.onOpenRules(item)}><${Icon} name="proxy" size=${14} />kube-proxy's rules</button>
+      onClick=${() => scene.onOpenRules(item)}>kube-proxy's rules</button>
   </div>` as VNode;
 }
 
@@ -117,19 +121,21 @@ function Pods({ item, scene, isNested }: Props<PodSet> & { readonly isNested: bo
       html`<div class="application-set-name">${item.kind} <${Name} item=${item} />
         ${item.version && html`<small class=${item.version}>${item.version}</small>`}</div>`
     }
-    <ul>${shown.map((pod) => html`<${PodLine} key=${pod.id} item=${pod} scene=${scene} />`)}</ul>
+    <ul>${shown.map((pod) => html`<${PodLine} key=${pod.id} item=${pod} scene=${scene} owner=${isNested ? item.name : undefined} />`)}</ul>
     ${item.pods.length === 0 && html`<p>No pods</p>`}
     ${hidden.length > 0 && html`<p>and ${hidden.length} more, ${ready} of them ready</p>`}
   </div>` as VNode;
 }
 
-function PodLine({ item, scene }: Props<PodItem>): VNode {
+function PodLine({ item, scene, owner }: Props<PodItem> & { readonly owner?: string }): VNode {
   const { id, name, look, mark, address, node } = item;
+  // The name of the ReplicaSet or Job stands above its pods.
+  const shortName = owner !== undefined && name.startsWith(`${owner}-`) ? `…${name.slice(owner.length)}` : name;
   const state = (look === 'failed' ? mark?.fault : undefined) ?? states[look];
   const title = [`Pod ${name}`, mark?.isOld && 'old version', podLooks[look], address, node].filter(Boolean).join(', ');
   return html`<li class=${`application-pod ${look}`} title=${title} ...${anchorOf(id, scene.steps)}>
     <i class=${`picture-pod ${look}${mark?.isOld ? ' old' : ''}`}></i>
-    <a href=${linkToItem(item)} aria-label=${`Pod ${name}: ${state}`}><span>${name.slice(0, -6)}</span>${name.slice(-6)}</a>
+    <a href=${linkToItem(item)} aria-label=${`Pod ${name}: ${state}`}>${shortName}</a>
     <small>${look === 'ready' ? address : state}</small>
   </li>` as VNode;
 }
@@ -147,6 +153,11 @@ function Heading({ item, icon, children }: HeadingProps): VNode {
 function Name({ item }: { readonly item: Item }): VNode {
   const href = linkToItem(item);
   return (href ? html`<a href=${href} title=${item.name}>${item.name}</a>` : html`<b>${item.name}</b>`) as VNode;
+}
+
+/** A line that is cut off if it is too long. */
+function Line({ text }: { readonly text: string }): VNode {
+  return html`<p title=${text}>${text}</p>` as VNode;
 }
 
 function More({ count }: { readonly count: number }): VNode | null {

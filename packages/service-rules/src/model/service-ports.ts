@@ -1,4 +1,5 @@
-import { loadBalancerSource, type Service } from '@wherry/api';
+import type { Service } from '@wherry/api';
+import { loadBalancerSource } from '@wherry/api/load-balancer';
 import type { PortProtocol } from '@wherry/network-policy';
 import { addressesIn, addressIn, cidrsIn, type IpFamily } from './family.ts';
 

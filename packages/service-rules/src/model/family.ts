@@ -1,6 +1,6 @@
-import { isIPv4 } from 'node:net';
-import { formatCidr, formatIp, networkOf, parseCidr, parseIp, unmapIp } from '@wherry/basics';
+import { formatCidr, formatIp, networkOf, parseCidr, parseIp, unmapIp } from '@wherry/basics/ip';
 import type { IpFamily } from '@wherry/network-policy';
+import { isIPv4 } from '#platform';
 
 export type { IpFamily };
 

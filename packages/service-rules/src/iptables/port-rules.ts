@@ -1,9 +1,9 @@
-import * as r from '@wherry/node-iptables';
-import { hostCidr } from '@wherry/basics';
-import type { Chain, RulePart, Rule } from '@wherry/node-iptables';
-import type { ProxyConfig } from '../core/config.ts';
-import type { ProxyEndpoint } from '../core/endpoints.ts';
-import type { ServiceModel, ServicePort } from '../core/service-model.ts';
+import * as r from '@wherry/node-iptables/rules';
+import { hostCidr } from '@wherry/basics/ip';
+import type { Chain, RulePart, Rule } from '@wherry/node-iptables/rules';
+import type { ProxyConfig } from '../model/config.ts';
+import type { ProxyEndpoint } from '../model/endpoints.ts';
+import type { ServiceModel, ServicePort } from '../model/service-model.ts';
 import type { Balancer } from './balancer.ts';
 import { freePortList, markMasqueradeChain, servicePortChain } from './chain-names.ts';
 

@@ -1,5 +1,5 @@
 import type { Endpoint, EndpointSlice } from '@wherry/api';
-import { joinHostPort } from '@wherry/basics';
+import { joinHostPort } from '@wherry/basics/ip';
 import { addressToNumber, compareAddresses } from '@wherry/network-policy';
 import type { ProxyConfig } from './config.ts';
 import { addressIn, familyName } from './family.ts';

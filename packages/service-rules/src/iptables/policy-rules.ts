@@ -1,6 +1,6 @@
-import * as r from '@wherry/node-iptables';
-import { hostCidr } from '@wherry/basics';
-import type { Chain, DesiredTable, Jump, RulePart, Rule } from '@wherry/node-iptables';
+import * as r from '@wherry/node-iptables/rules';
+import { hostCidr } from '@wherry/basics/ip';
+import type { Chain, DesiredTable, Jump, RulePart, Rule } from '@wherry/node-iptables/rules';
 import {
   type AddressSet,
   numberToAddress,
@@ -14,7 +14,7 @@ import {
   allPorts,
   type PortRange,
 } from '@wherry/network-policy';
-import type { IpFamily } from '../core/family.ts';
+import type { IpFamily } from '../model/family.ts';
 import * as names from './chain-names.ts';
 
 /**

@@ -1,9 +1,9 @@
-import * as r from '@wherry/node-iptables';
-import { hostCidr } from '@wherry/basics';
-import type { Chain, Rule, RuleSet } from '@wherry/node-iptables';
-import { endpointText, type ProxyEndpoint } from '../core/endpoints.ts';
-import type { ProxyModel } from '../core/model.ts';
-import type { ServiceModel, ServicePort } from '../core/service-model.ts';
+import * as r from '@wherry/node-iptables/rules';
+import { hostCidr } from '@wherry/basics/ip';
+import type { Chain, Rule, RuleSet } from '@wherry/node-iptables/rules';
+import { endpointText, type ProxyEndpoint } from '../model/endpoints.ts';
+import type { ProxyModel } from '../model/model.ts';
+import type { ServiceModel, ServicePort } from '../model/service-model.ts';
 import { endpointChain, markMasqueradeChain } from './chain-names.ts';
 
 /** The part of the rules that chooses an endpoint. The modes iptables and ipvs differ only in this. */

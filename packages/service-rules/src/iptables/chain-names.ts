@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
-import { familyOf } from '@wherry/basics';
-import type { Ownership } from '@wherry/node-iptables';
-import type { IpFamily } from '../core/family.ts';
+import { familyOf } from '@wherry/basics/ip';
+import type { Ownership } from '@wherry/node-iptables/rules';
+import { sha256Hex } from '#platform';
+import type { IpFamily } from '../model/family.ts';
 
 /** The names of these chains are the same as in upstream, because administrators and tools know them. */
 export const servicesChain = 'KUBE-SERVICES';
@@ -81,8 +81,7 @@ const base32 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 
 /** Returns the first 16 characters of the SHA-256 hash in base32 (80 bits). */
 function hash(text: string): string {
-  const digest = createHash('sha256').update(text).digest();
-  let bits = BigInt(`0x${digest.subarray(0, 10).toString('hex')}`);
+  let bits = BigInt(`0x${sha256Hex(text).slice(0, 20)}`);
   let name = '';
   for (let i = 0; i < 16; i++) {
     name = base32.charAt(Number(bits & 31n)) + name;

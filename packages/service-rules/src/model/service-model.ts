@@ -3,7 +3,6 @@ import type { ProxyConfig } from './config.ts';
 import { endpointsOfPort, endpointText, selectUsableEndpoints, type ProxyEndpoint } from './endpoints.ts';
 import { entranceOf, type Entrance } from './external-ips.ts';
 import { proxiedPorts, type PortProtocol, type ProxiedPort } from './service-ports.ts';
-import type { UdpServicePort } from './udp-flows.ts';
 
 /** A Service with its EndpointSlices. Both come from the informers' caches and must not be modified. */
 export interface ServiceView {
@@ -41,6 +40,19 @@ export interface SharedPort {
   readonly protocol: PortProtocol;
   readonly address: string;
   readonly port: number;
+}
+
+/**
+ * The addresses and endpoints of a UDP port of a Service. As long as the Service does not change, the object stays the
+ * same.
+ */
+export interface UdpServicePort {
+  /** All addresses of the Service: cluster IP, external IPs and load balancer addresses. */
+  readonly addresses: readonly string[];
+  readonly port: number;
+  readonly nodePort?: number | undefined;
+  /** The endpoints that receive traffic, as address:port. */
+  readonly endpoints: readonly string[];
 }
 
 /** @param lost entrances at external IPs that belong to other Services */

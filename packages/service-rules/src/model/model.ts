@@ -3,9 +3,14 @@ import { cacheByObject } from './cache-by-object.ts';
 import type { ProxyConfig } from './config.ts';
 import { findEntranceHolders, lostEntrances, serviceKey, type EntranceHolders } from './external-ips.ts';
 import { cidrsIn } from './family.ts';
-import { serviceModel, type ServiceModel, type ServiceView, type SharedPort } from './service-model.ts';
+import {
+  serviceModel,
+  type ServiceModel,
+  type ServiceView,
+  type SharedPort,
+  type UdpServicePort,
+} from './service-model.ts';
 import { poolAddressesOf } from './service-ports.ts';
-import type { UdpServicePort } from './udp-flows.ts';
 
 /** The way in which this node must treat traffic. Everything is sorted, so that equal input gives equal output. */
 export interface ProxyModel {

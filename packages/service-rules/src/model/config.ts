@@ -1,4 +1,3 @@
-import type { ApiEndpoint } from './api-endpoint.ts';
 import type { IpFamily } from './family.ts';
 
 /** The settings that the model depends on. */
@@ -27,4 +26,10 @@ export interface ProxyConfig {
   readonly apiEndpoint?: ApiEndpoint | undefined;
   /** Only for IPv6: the interface that this node's pods share, on which they have link-local addresses too. */
   readonly podBridge?: string | undefined;
+}
+
+/** The address of the API that the control planes announce, in its canonical spelling, and its only open TCP port. */
+export interface ApiEndpoint {
+  readonly address: string;
+  readonly port: number;
 }

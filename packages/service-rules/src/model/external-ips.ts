@@ -1,5 +1,5 @@
 import type { Service } from '@wherry/api';
-import { joinHostPort } from '@wherry/basics';
+import { joinHostPort } from '@wherry/basics/ip';
 import { addressesIn, type IpFamily } from './family.ts';
 import { poolAddressesOf, proxiedPorts, type ProxiedPort } from './service-ports.ts';
 

@@ -4,6 +4,7 @@ export const dashboardFlags = {
   kubeconfig: stringFlag('Path to the kubeconfig file; if not set, $KUBECONFIG or ~/.kube/config is used'),
   context: stringFlag('The name of the kubeconfig context to use'),
   namespace: stringFlag('The namespace in which the page starts; defaults to the namespace of the context'),
+  clusterName: stringFlag('The name of the cluster that the page shows; defaults to the name of the context'),
   connectionFromStdin: booleanFlag(
     'Read the addresses and credentials of the cluster from standard input, and stop when it is closed. "wherry dashboard" uses this',
     false,

@@ -17,8 +17,9 @@ type Context = DaemonContext<typeof dashboardFlags>;
 export async function runDashboard({ flags, log, signal }: Context): Promise<void> {
   const stop = new AbortController();
   signal.addEventListener('abort', () => stop.abort());
-  const { config, namespace: ofContext } = await readConnection(flags, () => stop.abort());
+  const { config, namespace: ofContext, context } = await readConnection(flags, () => stop.abort());
   const namespace = flags.namespace ?? ofContext;
+  const clusterName = flags.clusterName ?? context;
   await using client = new RestClient({ ...config, userAgent: 'wherry-dashboard' });
   const access: LoginSessions | AddressToken = flags.login
     ? new LoginSessions(client)
@@ -26,7 +27,7 @@ export async function runDashboard({ flags, log, signal }: Context): Promise<voi
   const page = await openPage();
   const host = listenHost(flags.bindAddress);
   const port = flags.port;
-  await using server = await serveDashboard({ host, port, access, client, page, namespace });
+  await using server = await serveDashboard({ host, port, access, client, page, namespace, clusterName });
   log.info({ url: server.url }, 'serving');
   const printAddress = (): void =>
     void process.stdout.write(`${access.kind === 'address' ? access.address(server.url) : server.url}\n`);
@@ -40,7 +41,7 @@ export async function runDashboard({ flags, log, signal }: Context): Promise<voi
 async function readConnection(
   flags: Context['flags'],
   onClose: () => void,
-): Promise<{ config: ClientConfig; namespace?: string }> {
+): Promise<{ config: ClientConfig; namespace?: string; context?: string }> {
   if (flags.connectionFromStdin) {
     const lines = createInterface({ input: process.stdin });
     lines.once('close', onClose);

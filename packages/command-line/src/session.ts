@@ -39,6 +39,13 @@ export interface ConnectionFlags {
   readonly pluginPolicy?: PluginPolicy | undefined;
 }
 
+interface Settings {
+  readonly config: ClientConfig;
+  readonly namespace: string;
+  /** The name of the context, or the flag that replaces its cluster. */
+  readonly clusterName: string;
+}
+
 /**
  * The connection of a command to the cluster. The kubeconfig and the client are loaded on first use, so that the
  * program starts fast.
@@ -50,7 +57,7 @@ export class Session implements AsyncDisposable {
   readonly #warnings = new Set<string>();
   readonly #io: Io;
   readonly #defaultKubeconfig: ((env: Io['env']) => Promise<string>) | undefined;
-  #settings: Promise<{ config: ClientConfig; namespace: string }> | undefined;
+  #settings: Promise<Settings> | undefined;
   #client: Promise<RestClient> | undefined;
 
   constructor(flags: ConnectionFlags, io: Io, defaultKubeconfig?: (env: Io['env']) => Promise<string>) {
@@ -64,7 +71,7 @@ export class Session implements AsyncDisposable {
     return this.#io.signal;
   }
 
-  async settings(): Promise<{ config: ClientConfig; namespace: string }> {
+  async settings(): Promise<Settings> {
     this.#settings ??= this.#load();
     return await this.#settings;
   }
@@ -152,7 +159,7 @@ export class Session implements AsyncDisposable {
     if (this.#client) await (await this.#client.catch(() => undefined))?.[Symbol.asyncDispose]();
   }
 
-  async #load(path = this.flags.kubeconfig): Promise<{ config: ClientConfig; namespace: string }> {
+  async #load(path = this.flags.kubeconfig): Promise<Settings> {
     const { loadKubeconfig } = await import('@wherry/client');
     const { flags } = this;
     let loaded: LoadedKubeconfig;
@@ -182,7 +189,8 @@ export class Session implements AsyncDisposable {
     }
     const config = await this.#withPlugin(await overrideConfig(loaded.config, flags));
     const userAgent = `${this.#io.program ?? 'wherry'}/v${kubernetesVersion.short}`;
-    return { config: { ...config, userAgent }, namespace: loaded.namespace };
+    const clusterName = flags.server || flags.cluster || loaded.context;
+    return { config: { ...config, userAgent }, namespace: loaded.namespace, clusterName };
   }
 
   /** Adds the credentials from the kubeconfig's credential plugin, unless the command line contains credentials. */

@@ -92,7 +92,7 @@ test('a service shows the pods that it selects', async () => {
 test('text from the cluster is shown as text', async () => {
   const { page, errors } = await dashboard.open('/objects/core/v1/configmaps/default/settings');
   await page.getByText('<b>bold</b>').waitFor();
-  expect(await page.title()).toBe('settings · Wherry');
+  expect(await page.title()).toMatch(/^settings · .+ · Wherry$/);
   expect(errors).toEqual([]);
 });
 

@@ -6,6 +6,7 @@ import type { KubeObject } from '../client/resource.ts';
 import { State } from '../ui/badge.ts';
 import { formatValue, type Fact } from './describe.ts';
 import { labelOf } from './label-of.ts';
+import { probeFacts } from './probes.ts';
 
 /** Shows the containers of a pod and their states. For a workload, shows the containers in its pod template. */
 export function Containers({ object }: { readonly object: KubeObject }): VNode | null {
@@ -73,6 +74,7 @@ function specFacts(container: Container): Fact[] {
     volumeMounts = [],
     command = [],
     args = [],
+    resources: { requests, limits, claims } = {},
     ...rest
   } = container;
   const lines = (texts: readonly string[]): string => texts.join('\n');
@@ -98,8 +100,12 @@ function specFacts(container: Container): Fact[] {
         ),
       ),
     ],
+    ['Requests', formatValue(requests)],
+    ['Limits', formatValue(limits)],
+    ['Resource claims', formatValue(claims)],
+    ...probeFacts(container),
     ...Object.entries(rest)
-      .filter(([field]) => !field.startsWith('terminationMessage'))
+      .filter(([field]) => !/^terminationMessage|Probe$|^lifecycle$/.test(field))
       .map(([field, value]): Fact => [labelOf(field), formatValue(value)]),
   ];
   return facts.filter(([, value]) => value !== '' && value !== '{}');

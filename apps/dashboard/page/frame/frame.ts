@@ -6,6 +6,7 @@ import { linkTo, setQuery, useAddress } from '../state/address.ts';
 import { useObject } from '../state/live-list.ts';
 import { useMomentOfAddress } from '../state/moment.ts';
 import { EmptyState, ErrorNotice, Loading } from '../ui/notice.ts';
+import { setTitle } from '../ui/title.ts';
 import { Toasts } from '../ui/toast.ts';
 import type { View } from '../view.ts';
 import { ConnectionNotice } from './connection-notice.ts';
@@ -63,7 +64,7 @@ function CurrentView(): VNode {
   const pattern = found?.route.path;
   useLayoutEffect(() => {
     if (found === undefined) return;
-    document.title = `${found.route.title} · Wherry`;
+    setTitle(found.route.title);
     found.route.load().then(
       (view) => setLoaded({ path: found.route.path, view }),
       (error: Error) => setLoaded({ path: found.route.path, error }),

@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import { html } from 'htm/preact';
 import { useState } from 'preact/hooks';
+import { clusterName } from '../client/cluster-name.ts';
 import { host } from '../client/host.ts';
 import { linkTo, useAddress } from '../state/address.ts';
 import { findKind, useKinds } from '../state/discovery.ts';
@@ -85,6 +86,7 @@ export function Navigation(): VNode {
         onClick=${() => setOpen(!isOpen)}><${Icon} name=${isOpen ? 'close' : 'menu'} /></button>
     </div>
     <div class="navigation-entries" onClick=${() => setOpen(false)}>
+      ${clusterName() !== '' && html`<p class="cluster-name" title=${clusterName()}>Cluster <b>${clusterName()}</b></p>`}
       ${groups.map(
         ({ title, entries }) => html`<section key=${title}>
           ${title && html`<h2>${title}</h2>`}

@@ -1,1 +1,2 @@
 export { LogView } from './log-view.ts';
+export { WorkloadLogs } from './workload-logs.ts';

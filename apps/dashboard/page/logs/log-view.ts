@@ -19,7 +19,7 @@ export function LogView(ref: ObjectRef): VNode {
   return isLoaded ? html`<p>The pod does not exist.</p>` : html`<${Loading} />`;
 }
 
-function PodLogs({ pod, target }: { readonly pod: Pod; readonly target: ObjectRef }): VNode {
+export function PodLogs({ pod, target }: { readonly pod: Pod; readonly target: ObjectRef }): VNode {
   const containers = containersOf(pod);
   const [container, setContainer] = useState(containers[0]?.name ?? '');
   const [previous, setPrevious] = useState(false);

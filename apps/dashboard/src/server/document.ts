@@ -3,13 +3,20 @@ import type { FastifyReply } from 'fastify';
 import type { Page } from '../page/page.ts';
 import type { Access, NewSession } from './access.ts';
 
+interface DocumentOptions {
+  readonly page: Page;
+  readonly access: Access;
+  readonly namespace?: string | undefined;
+  readonly clusterName?: string | undefined;
+}
+
 /**
  * Sends the HTML document that loads the page. It is the same for all paths, because the page itself selects the view
  * for the path.
  * @param started the session that this request has started. Only then does the document contain its key.
  */
 export function sendDocument(
-  { page, access, namespace = 'default' }: { page: Page; access: Access; namespace?: string | undefined },
+  { page, access, namespace = 'default', clusterName = '' }: DocumentOptions,
   reply: FastifyReply,
   started?: NewSession,
 ): FastifyReply {
@@ -25,7 +32,8 @@ export function sendDocument(
 <script type="importmap">${imports}</script>
 <script type="module" src="${main}"></script>`;
   const body = '<div id="page"></div><noscript>This page needs JavaScript.</noscript>';
-  const attributes = `data-access="${access.kind}" data-namespace="${encodeURIComponent(namespace)}"${key}`;
+  const cluster = `data-cluster="${encodeURIComponent(clusterName)}"`;
+  const attributes = `${cluster} data-access="${access.kind}" data-namespace="${encodeURIComponent(namespace)}"${key}`;
   return send(reply, { head, body, attributes }, [
     `script-src 'self' 'sha256-${hash}'`,
     `style-src 'self' 'nonce-${nonce}'`,

@@ -26,6 +26,7 @@ export interface DashboardServerOptions {
   readonly page: Page;
   /** The namespace of the user's context. */
   readonly namespace?: string | undefined;
+  readonly clusterName?: string | undefined;
 }
 
 export interface DashboardServer extends AsyncDisposable {
@@ -78,7 +79,7 @@ export async function serveDashboard(options: DashboardServerOptions): Promise<D
       .type('text/plain; charset=utf-8')
       .send(text ?? '404 page not found\n');
   });
-  if (access.kind === 'login') addLogin(app, access, page);
+  if (access.kind === 'login') addLogin(app, access, options);
   app.get('*', (request, reply) => {
     // The response to a HEAD request has no body for the key, so it must not use up the token.
     const started =
@@ -134,12 +135,12 @@ function sendRejection(reply: FastifyReply, { code, message }: Rejection): Fasti
 }
 
 /** Adds the path /login, which receives the token from the login form, and the path /logout, which ends the session. */
-function addLogin(app: FastifyInstance, access: LoginSessions, page: Page): void {
+function addLogin(app: FastifyInstance, access: LoginSessions, { page, clusterName }: DashboardServerOptions): void {
   app.post('/login', async (request, reply) => {
     try {
       const started = await access.logIn(readField(request, 'token'));
       if (started === undefined) return sendLogin(page, reply, 'The cluster does not accept this token.');
-      return sendDocument({ page, access }, reply, started);
+      return sendDocument({ page, access, clusterName }, reply, started);
     } catch {
       return sendLogin(page, reply, 'The cluster does not respond. Try again in a moment.');
     }

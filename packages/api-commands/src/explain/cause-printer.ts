@@ -1,6 +1,7 @@
 import type { Invocation } from '@wherry/command-line';
 import { diagnose, findingsAbout, formatRef, type Finding, type ObjectRef } from '@wherry/diagnosis';
 import { formatFindings } from './format-findings.ts';
+import { lineWidthOf } from './format-step.ts';
 import { readCluster } from './read-cluster.ts';
 
 type Context = Pick<Invocation, 'session' | 'io' | 'out'>;
@@ -43,7 +44,7 @@ export class CausePrinter {
   }
 
   #print(end: string): void {
-    const causes = formatFindings(this.#findings, this.#ref.namespace);
+    const causes = formatFindings(this.#findings, this.#ref.namespace, lineWidthOf(this.#context.io.stdout));
     this.#context.out(`\n${formatRef(this.#ref)} does not work.\n${causes}${end}`);
   }
 }

@@ -4,11 +4,19 @@ import { type TimelineStep, createTimeline, type TracedStep } from '@wherry/clie
 /** Age of the first step above which all steps are printed with their date. */
 const maxAgeWithoutDateMs = 12 * 3_600_000;
 
-const width = 120;
+const maxWidth = 120;
+const minWidth = 40;
+/** The lines of one text, if they have about the largest width. Narrow lines may be more. */
 const maxLines = 12;
 const tookWidth = 7;
 
+/** Returns the length of lines for an output. A terminal would break longer lines inside words. */
+export function lineWidthOf({ isTTY, columns }: { readonly isTTY?: boolean; readonly columns?: number }): number {
+  return isTTY && columns ? Math.max(minWidth, Math.min(columns, maxWidth)) : maxWidth;
+}
+
 export interface StepFormat {
+  readonly width?: number | undefined;
   /** Whether to show the date in addition to the time, because the first step is from another day. */
   readonly withDate: boolean;
 }
@@ -17,14 +25,15 @@ export function formatTraceHeader({ withDate }: StepFormat): string {
   return `${'TIME (UTC)'.padEnd(timeWidth(withDate))}  ${'TOOK'.padEnd(tookWidth)}  STEP\n`;
 }
 
-/** Formats a step in lines of at most 120 characters. */
-export function formatTraceStep(step: TimelineStep, { withDate }: StepFormat): string {
+/** Formats a step in lines of at most `width` characters. */
+export function formatTraceStep(step: TimelineStep, { withDate, width = maxWidth }: StepFormat): string {
   const iso = new Date(step.time).toISOString().replace('T', ' ');
   const start = withDate ? 0 : 'YYYY-MM-DD '.length;
   const end = iso.indexOf(step.isExact ? 'Z' : '.');
   const time = iso.slice(start, end).padEnd(timeWidth(withDate));
   const margin = timeWidth(withDate) + tookWidth + 4;
-  const text = wrapText(sentence(step, width - margin), width - margin).join(`\n${' '.repeat(margin)}`);
+  const limit = Math.max(width - margin, minWidth / 2);
+  const text = wrapText(sentence(step, limit), limit).join(`\n${' '.repeat(margin)}`);
   return `${time}  ${formatTook(step).padEnd(tookWidth)}  ${text}\n`;
 }
 
@@ -62,7 +71,8 @@ export function plainText(text: string): string {
 export function wrapText(text: string, limit: number): string[] {
   const lines: string[] = [];
   let rest = text;
-  while (rest.length > limit && lines.length < maxLines - 1) {
+  const allowedLines = maxLines * Math.max(1, Math.round(maxWidth / limit));
+  while (rest.length > limit && lines.length < allowedLines - 1) {
     const space = rest.lastIndexOf(' ', limit);
     lines.push(rest.slice(0, space > 0 ? space : limit));
     rest = rest.slice(space > 0 ? space + 1 : limit);
@@ -97,13 +107,14 @@ export interface StoryPrinterOptions {
   /** Time of the first step to print, in milliseconds since the epoch. Earlier steps are omitted. */
   readonly from: number;
   readonly now: number;
+  readonly width?: number;
 }
 
 /** Prints the steps of a trace, each only once. */
 export class StoryPrinter {
   readonly #options: StoryPrinterOptions;
   readonly #printed = new Set<string>();
-  #format: { readonly withDate: boolean } | undefined;
+  #format: StepFormat | undefined;
 
   constructor(options: StoryPrinterOptions) {
     this.#options = options;
@@ -116,7 +127,7 @@ export class StoryPrinter {
 
   /** @param steps all steps so far */
   print(steps: readonly TracedStep[]): void {
-    const { out, isJson, from, now } = this.#options;
+    const { out, isJson, from, now, width } = this.#options;
     const story = createTimeline(steps).filter(({ id, time }) => time >= from && !this.#printed.has(id));
     const [first] = story;
     if (first === undefined) return;
@@ -126,7 +137,7 @@ export class StoryPrinter {
       return;
     }
     if (this.#format === undefined) {
-      this.#format = { withDate: now - first.time > maxAgeWithoutDateMs };
+      this.#format = { width, withDate: now - first.time > maxAgeWithoutDateMs };
       out(formatTraceHeader(this.#format));
     }
     const format = this.#format;

@@ -29,7 +29,7 @@ function diagnoseContainer(state: object, log?: string[]): Finding[] {
 }
 
 function printedRepairs(findings: readonly Finding[]): string {
-  const text = findings.map((finding) => formatFindings([finding], namespace).split('\n  Repair:')[1]).join('');
+  const text = findings.map((finding) => formatFindings([finding], namespace, 120).split('\n  Repair:')[1]).join('');
   expect(text).not.toMatch(/(?!\n)\p{C}/u);
   return text;
 }

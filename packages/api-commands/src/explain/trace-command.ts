@@ -14,7 +14,7 @@ import {
 } from '@wherry/command-line';
 import { getObjectIfExists, getObject, resolveTargets, type ResourceInfo } from '@wherry/kubectl/resources';
 import { CausePrinter } from './cause-printer.ts';
-import { StoryPrinter } from './format-step.ts';
+import { lineWidthOf, StoryPrinter } from './format-step.ts';
 import { observeFamily, ownedResourcesOf } from './observe-family.ts';
 import { readTraces } from './read-trace.ts';
 import { isSettled } from './settled.ts';
@@ -91,7 +91,8 @@ async function traceObject(
   const log = new RequestLog();
   const problems = [] as string[];
   const from = given.since === 0 ? 0 : now() - given.since;
-  const printer = new StoryPrinter({ out, isJson: given.output === 'json', from, now: now() });
+  const width = lineWidthOf(io.stdout);
+  const printer = new StoryPrinter({ out, width, isJson: given.output === 'json', from, now: now() });
   if (given.watch) {
     const kinds = [resource.kind, 'Event', ...ownedResourcesOf(resource).map(({ kind }) => kind)];
     await readTraces(client, log, { namespace, kinds, signal, onProblem: (problem) => problems.push(problem) });

@@ -28,7 +28,7 @@ import {
 } from '@wherry/diagnosis';
 import { findApiResource, getObject, resolveTargets, serverResources } from '@wherry/kubectl/resources';
 import { formatAnswer, formatNotExamined, formatReport } from './format-findings.ts';
-import { escapeControls } from './format-step.ts';
+import { escapeControls, lineWidthOf } from './format-step.ts';
 import { readCluster } from './read-cluster.ts';
 
 const flags = {
@@ -95,13 +95,14 @@ wherry why --as system:serviceaccount:shop:robot list secrets -n shop`,
       out(`${escapeControls(JSON.stringify({ ...result, notes, notReady, notExamined, unreadable }, undefined, 4))}\n`);
     else {
       const namespace = given['all-namespaces'] ? undefined : await session.namespace();
+      const width = lineWidthOf(invocation.io.stdout);
       out(
         steps
-          ? formatAnswer({ steps, findings }, namespace)
-          : formatReport({ findings, notes, notReady }, place, namespace),
+          ? formatAnswer({ steps, findings }, namespace, width)
+          : formatReport({ findings, notes, notReady }, place, namespace, width),
       );
-      if (findings.length === 0) out(formatNotExamined(notExamined));
-      else if (skipped.length > 0) out(formatNotExamined(skipped));
+      if (findings.length === 0) out(formatNotExamined(notExamined, width));
+      else if (skipped.length > 0) out(formatNotExamined(skipped, width));
     }
     if (findings.length > 0) throw new SilentExit(1);
   },

@@ -1,17 +1,24 @@
 import type { TraceConnection } from '@wherry/client/trace';
 import { expect, test } from 'vitest';
 import { Connections, tripMs } from './connections.ts';
-import { start, timeAt } from './testing.ts';
+import { connection, start } from './testing.ts';
 
 const pod = (name: string) => ({ namespace: 'shop', name, node: 'node-0' });
 
-function connection(ms: number, fields: Partial<TraceConnection> = {}): TraceConnection {
-  const target = { to: pod('web-0'), service: 'shop/web', address: '10.96.0.9', port: 80 };
-  return { type: 'CONNECTION', time: timeAt(ms), from: pod('client'), ...target, outcome: 'connected', ...fields };
-}
-
 test.each<[string, Partial<TraceConnection>]>([
   ['Pod client connected to pod web-0 through Service shop/web on port 80.', {}],
+  [
+    'Pod client could not resolve the name wbe: no address.',
+    { to: undefined, dnsName: 'wbe', stoppedAt: 'dns', address: '', port: 0, outcome: 'refused', reason: 'no address' },
+  ],
+  [
+    'A request from pod client for a.test/ reached pod web-0 through Ingress shop/front.',
+    { ingress: { host: 'a.test', path: '/', name: 'shop/front' } },
+  ],
+  [
+    'A request from pod client for a.test/ failed: no rule.',
+    { ingress: { host: 'a.test', path: '/' }, stoppedAt: 'ingress', outcome: 'refused', reason: 'no rule' },
+  ],
   ['Your machine connected to pod web-0 on port 80.', { from: undefined, service: undefined }],
   [
     'A connection from pod client to Service shop/web on port 80 was refused: no endpoint.',

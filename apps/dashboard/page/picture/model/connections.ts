@@ -84,12 +84,20 @@ function summaryOf(trips: readonly Trip[]): ConnectionSummary {
 }
 
 function sentenceOf(connection: TraceConnection, trips: readonly Trip[]): string {
-  const { service, address, port, outcome, reason } = connection;
+  const { service, dnsName, ingress, stoppedAt, address, port, outcome, reason } = connection;
   const source = describeEnd('from', connection, trips) ?? 'your machine';
+  const subject = source.charAt(0).toUpperCase() + source.slice(1);
+  const cause = reason ? `: ${reason}` : '';
+  if (stoppedAt === 'dns') return `${subject} could not resolve the name ${dnsName}${cause}.`;
+  if (ingress !== undefined) {
+    const request = `A request from ${source} for ${ingress.host}${ingress.path}`;
+    if (outcome !== 'connected') return `${request} failed${cause}.`;
+    return `${request} reached ${describeEnd('to', connection, trips) ?? 'its endpoint'} through Ingress ${ingress.name}.`;
+  }
   const names = [describeEnd('to', connection, trips), service && `Service ${service}`].filter(Boolean);
   const target = `${names.join(' through ') || address} on port ${port}`;
-  if (outcome === 'connected') return `${source.charAt(0).toUpperCase()}${source.slice(1)} connected to ${target}.`;
-  return `A connection from ${source} to ${target} was ${outcome}${reason ? `: ${reason}` : ''}.`;
+  if (outcome === 'connected') return `${subject} connected to ${target}.`;
+  return `A connection from ${source} to ${target} was ${outcome}${cause}.`;
 }
 
 /** Names the pod at one end of a connection, or its workload if the trips have different pods there. */

@@ -13,6 +13,7 @@ const set = { kind: 'ReplicaSet', name: 'web-1', owners: [{ kind: 'Deployment', 
 
 test.each<[string | undefined, Partial<TraceRequest>, Component, KnownPod?]>([
   ['kubectl created Deployment web', { kind: 'Deployment' }, kubectl],
+  [undefined, { kind: 'EndpointSlice', name: '', verb: 'list' }, kubectl],
   ['The dashboard deleted pod web', { verb: 'delete' }, dashboard],
   ['kubectl scaled Deployment web', { kind: 'Deployment', verb: 'patch', subresource: 'scale' }, kubectl],
   ['The Deployment controller created ReplicaSet web-1', set, controllers],

@@ -54,7 +54,7 @@ export function headlineOf(message: TraceRequest, sender: Component, before: Kno
   if (kind === 'Pod' && subresource === 'binding') return bound(message);
   if (kind === 'Pod' && subresource === 'status') return podProgress(message, before);
   const who = senderName(message, sender);
-  if (kind === 'EndpointSlice' && verb !== 'delete') return addresses(who, name);
+  if (kind === 'EndpointSlice' && verb in actions && verb !== 'delete') return addresses(who, name);
   if (kind === 'Pod' && verb === 'deletecollection')
     return { label: 'pods deleted', sentence: `${who} deleted all pods of ${namespace}` };
   const action = actions[verb];

@@ -48,7 +48,7 @@ function ConnectionFeed({ summaries }: { readonly summaries: readonly Connection
 
 /** The important messages as sentences. Each one shows the real time since the first message of its group. */
 function Sentences({ headlines, onSelect }: Props): VNode {
-  const list = useRef<HTMLOListElement>(null);
+  const list = useRef<HTMLDivElement>(null);
   const last = headlines.at(-1)?.id;
   // The newest sentence also stays in view when the list gets another size. An observer first reports the present size.
   useEffect(() => {
@@ -71,5 +71,5 @@ function Sentences({ headlines, onSelect }: Props): VNode {
       <${StoryButton} object=${{ kind, namespace, name }} onSelect=${onSelect}>${text}<//>
     </li>`;
   });
-  return html`<ol class="picture-feed" role="log" ref=${list}>${items}</ol>` as VNode;
+  return html`<div class="picture-feed" role="log" aria-label="Messages" ref=${list}><ol>${items}</ol></div>` as VNode;
 }

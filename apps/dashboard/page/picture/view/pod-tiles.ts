@@ -36,9 +36,12 @@ export function PodTiles({ pods, room, onSelect }: Props): VNode {
       const { uid, namespace, name, mark } = pod;
       const look = lookOf(pod);
       const title = `Pod ${name} (${namespace})${mark?.isOld ? ', old version' : ''}: ${faultOf(pod) ?? podLooks[look]}`;
-      return html`<button key=${uid} class=${`picture-pod ${look}${mark?.isOld ? ' old' : ''}`} title=${title} aria-label=${title}
+      const text = textOf?.(pod);
+      // Users of speech input name a button by its visible text.
+      const label = text?.includes(':') ? `${title} (${text})` : title;
+      return html`<button key=${uid} class=${`picture-pod ${look}${mark?.isOld ? ' old' : ''}`} title=${title} aria-label=${label}
         data-pod=${`${namespace}/${name}`} onClick=${() => onSelect({ type: 'object', object: { kind: 'Pod', namespace, name } })}>
-        ${textOf?.(pod)}
+        ${text}
       </button>`;
     })}
     ${shown.length < pods.length ? html`<span class="picture-more">+${pods.length - shown.length}</span>` : null}

@@ -21,11 +21,12 @@ wherry dashboard --context=production --no-browser`,
   run: async ({ args, flags, session, io, out }) => {
     if (args.length > 0) throw new UsageError(`accepts no arguments, received ${args.length}`);
     if (flags.port < 0 || flags.port > 65_535) throw new CliError(`--port must be from 0 to 65535, not ${flags.port}`);
-    const { config } = await session.settings();
+    const { config, clusterName } = await session.settings();
     await requireCluster(session);
     const dashboard = await startDashboard(config, {
       port: flags.port,
       namespace: await session.namespace(),
+      clusterName,
       signal: io.signal,
       onNextAddress: (address) => out(`A browser has opened the dashboard. For another one, use ${address}\n`),
     });

@@ -87,6 +87,7 @@ wherry play --json --exit-on-stdin-close --nodes=10`,
     try {
       const dashboard = await startDashboard(cluster.config, {
         port: given['dashboard-port'],
+        clusterName: 'wherry play',
         signal,
         onNextAddress: (address) =>
           given.json || out(`A browser has opened the dashboard. For another one, use ${address}\n`),

@@ -15,6 +15,8 @@ export interface DashboardOptions {
   readonly port: number;
   /** The namespace in which the page starts. */
   readonly namespace?: string;
+  /** The name that the page shows. */
+  readonly clusterName?: string;
   readonly signal: AbortSignal;
   /** Called with a new address when the last one has been used. */
   readonly onNextAddress?: (address: string) => void;
@@ -25,9 +27,14 @@ const maxErrorLines = 20;
 /** Starts the program of the dashboard (apps/dashboard). @throws {CliError} if it does not start */
 export async function startDashboard(
   config: ClientConfig,
-  { port, namespace = 'default', signal, onNextAddress }: DashboardOptions,
+  { port, namespace = 'default', clusterName = '', signal, onNextAddress }: DashboardOptions,
 ): Promise<RunningDashboard> {
-  const flags = ['--connection-from-stdin', `--port=${port}`, `--namespace=${namespace}`];
+  const flags = [
+    '--connection-from-stdin',
+    `--port=${port}`,
+    `--namespace=${namespace}`,
+    `--cluster-name=${clusterName}`,
+  ];
   const child = spawn(process.execPath, [programPath('dashboard'), ...flags], {
     stdio: ['pipe', 'pipe', 'pipe'],
   });

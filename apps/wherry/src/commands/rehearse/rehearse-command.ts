@@ -168,7 +168,7 @@ async function showCopy(
 ): Promise<void> {
   const onNextAddress = (address: string): void =>
     err(`A browser has opened the dashboard. For another one, use ${address}\n`);
-  const dashboard = await startDashboard(config, { port: 0, signal, onNextAddress });
+  const dashboard = await startDashboard(config, { port: 0, clusterName: 'rehearsal', signal, onNextAddress });
   err(`\nThe copy keeps running. Its nodes are simulated, and nothing in it reaches the real cluster.\n`);
   err(describeAccess(kubeconfig, dashboard.address));
   if (!given['no-browser'] && !given.output) openBrowser(dashboard.address, io.env);

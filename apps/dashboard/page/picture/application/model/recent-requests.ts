@@ -11,8 +11,8 @@ export interface RecentRequest extends LoggedConnection {
 }
 
 const maxGroups = 5;
-/** Requests that come this often are the steady traffic of a program, and not those that the user has just sent. */
-const steady = { count: 4, withinMs: 10_000 };
+/** Requests with short or equal pauses are the steady traffic of a program. A user is slower, and less punctual. */
+const steady = { count: 4, maxPauseMs: 3_000, toleranceMs: 500 };
 /** Time for which steady traffic does not replace the current request. */
 const studyMs = 60_000;
 
@@ -60,11 +60,12 @@ export class RecentRequests {
   }
 }
 
-/** A check of a lesson that waits for a timeout is reported too late for the ConnectionLog to drop it. */
-function isSteady(request: RecentRequest): boolean {
-  const { connection, times } = request;
+function isSteady({ connection, times }: RecentRequest): boolean {
+  // A check of a lesson that waits for a timeout is reported too late for the ConnectionLog to drop it.
   if (mayBeProxied(connection) && connection.outcome === 'dropped') return true;
-  return times.length === steady.count && lastTimeOf(request) - times[0]! < steady.withinMs;
+  if (times.length < steady.count) return false;
+  const pauses = times.slice(1).map((time, index) => time - times[index]!);
+  return Math.max(...pauses) - Math.min(...pauses) < steady.toleranceMs || Math.max(...pauses) < steady.maxPauseMs;
 }
 
 function lastTimeOf({ times }: RecentRequest): number {

@@ -1,5 +1,6 @@
 import { deployments, secrets, services } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { findSeriousViolations } from './axe.ts';
 import { findLowContrast } from './low-contrast.ts';
 import { startDashboard, type DashboardFixture } from '../../harness/open-page.ts';
 
@@ -26,7 +27,7 @@ test.for([
   ['light colours', { colorScheme: 'light' }],
   ['dark colours', { colorScheme: 'dark' }],
   ['a narrow window', { viewport: { width: 400, height: 800 } }],
-] as const)('every view is readable in %s', async ([, options]) => {
+] as const)('every view is readable in %s', async ([look, options]) => {
   const { page, errors } = await dashboard.open('/', options);
   const title = page.getByRole('heading', { level: 1 });
   const problems: Record<string, unknown> = {};
@@ -34,6 +35,8 @@ test.for([
     await title.waitFor();
     await page.getByRole('status', { name: 'Loading' }).first().waitFor({ state: 'detached' });
     const found = [...(await findLowContrast(page)), ...errors.splice(0)];
+    // axe-core is slow, and most of its rules depend neither on the colours nor on the width.
+    if (look === 'light colours') found.push(...(await findSeriousViolations(page)));
     const excess = await page.evaluate<number>(overflow);
     if (excess > 0) found.push(`${excess} pixels too wide`);
     if (found.length > 0) problems[name] = found;

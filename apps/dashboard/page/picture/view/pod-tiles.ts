@@ -38,7 +38,7 @@ export function PodTiles({ pods, room, onSelect }: Props): VNode {
       const title = `Pod ${name} (${namespace})${mark?.isOld ? ', old version' : ''}: ${faultOf(pod) ?? podLooks[look]}`;
       const text = textOf?.(pod);
       // Users of speech input name a button by its visible text.
-      const label = text?.includes(':') ? `${title} (${text})` : title;
+      const label = text?.includes(':') ? `${title}. ${text}` : title;
       return html`<button key=${uid} class=${`picture-pod ${look}${mark?.isOld ? ' old' : ''}`} title=${title} aria-label=${label}
         data-pod=${`${namespace}/${name}`} onClick=${() => onSelect({ type: 'object', object: { kind: 'Pod', namespace, name } })}>
         ${text}

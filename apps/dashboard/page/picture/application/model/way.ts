@@ -80,7 +80,7 @@ function serviceStep(connection: TraceConnection): Step | undefined {
   const id = service && `Service/${service}`;
   const title = service === undefined ? 'The kernel' : `Service ${nameIn(service)}`;
   if (ingress !== undefined) {
-    const text = 'only lists the endpoints. The controller connects to one directly, without kube-proxy.';
+    const text = 'lists the endpoints. The controller picks one directly, without kube-proxy.';
     return { place: 'service', id, title, text, isBypassed: true };
   }
   return {

@@ -24,7 +24,7 @@ export interface PodSet extends Item {
 
 /** A controller with its pods, or one pod that has no controller. */
 export interface Workload extends Item {
-  /** Such as "2 of 3 ready". */
+  /** Such as "2/3 ready". */
   readonly summary: string;
   readonly sets: readonly PodSet[];
   /** The labels of the template, or of the first pod. */
@@ -69,7 +69,7 @@ function declaredWorkloads(objects: ApplicationObjects): Draft[] {
   const draft = (kind: string, { metadata, spec }: Declared, summary: string): Draft => {
     return { ...itemOf(kind, metadata), summary, labels: spec?.template.metadata?.labels, sets: new Map() };
   };
-  const ready = (count = 0, wanted = 0): string => `${count} of ${wanted} ready`;
+  const ready = (count = 0, wanted = 0): string => `${count}/${wanted} ready`;
   return [
     ...deployments.map((one) => draft('Deployment', one, ready(one.status?.readyReplicas, one.spec?.replicas))),
     ...statefulSets.map((one) => draft('StatefulSet', one, ready(one.status?.readyReplicas, one.spec?.replicas))),
@@ -78,7 +78,7 @@ function declaredWorkloads(objects: ApplicationObjects): Draft[] {
     ),
     ...jobs
       .filter((one) => controllerOf(one) === undefined)
-      .map((one) => draft('Job', one, `${one.status?.succeeded ?? 0} of ${one.spec?.completions ?? 1} completed`)),
+      .map((one) => draft('Job', one, `${one.status?.succeeded ?? 0}/${one.spec?.completions ?? 1} completed`)),
   ];
 }
 

@@ -64,8 +64,9 @@ function Section({ title, text, lines }: RuleSection): VNode {
 
 /** The comment is faint and the target is bold, so that the eye finds what a rule does. */
 function RuleLine(line: string): VNode {
-  const [, start = line, comment, matches, target] =
-    /^(.*?)( -m comment --comment (?:".*?"|\S+))(.*)( -j .*)$/.exec(line) ?? [];
+  const targetAt = line.lastIndexOf(' -j ');
+  const [start, comment, matches] = line.slice(0, targetAt).split(/( -m comment --comment (?:".*?"|\S+))/);
+  const target = line.slice(targetAt);
   return html`<code>${start}<span class="picture-quiet">${comment}</span>${matches}<b>${target}</b></code>` as VNode;
 }
 

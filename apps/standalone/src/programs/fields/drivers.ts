@@ -1,6 +1,6 @@
 // The devices and volumes of a pod that need a driver on its node.
 import { withoutUnusedVolumes, type PersistentVolume, type Pod, type Volume } from '@wherry/api';
-import { unsupportedVolumeTypes } from '@wherry/api/validation';
+import { unsupportedVolumeTypes } from '@wherry/api/volume-types';
 import type { RestClient } from '@wherry/client';
 import {
   describeDynamicResourcesFailure,
@@ -48,7 +48,7 @@ function findVolumeProblem(volume: Volume, persistent: PersistentVolume | undefi
   if (type !== undefined) return noPluginMessage(type);
   const { volumeMode, csi, local, nfs } = persistent?.spec ?? {};
   if (volumeMode !== 'Block' || csi || local) return undefined;
-  return noBlockModeMessage(nfs ? 'nfs' : 'hostPath');
+  return noBlockModeMessage(nfs ? 'nfs' : 'host-path');
 }
 
 function usedVolumesOf(pod: Pod): readonly Volume[] {

@@ -41,6 +41,8 @@ const ownPackages = {
   '@wherry/api/load-balancer-add-on': '/packages/api/src/logic/wherry/load-balancer-add-on.ts',
   '@wherry/api/pod-logic': '/packages/api/src/logic/pod-logic.ts',
   '@wherry/api/rbac': '/packages/api/src/logic/upstream/rbac.ts',
+  '@wherry/api/simulated-ingress': '/packages/api/src/logic/wherry/simulated-ingress.ts',
+  '@wherry/api/stopped-parts': '/packages/api/src/logic/wherry/stopped-parts.ts',
   '@wherry/api/volume-copies': '/packages/api/src/logic/wherry/volume-copies.ts',
   '@wherry/api/volume-usage': '/packages/api/src/logic/wherry/volume-usage.ts',
   '@wherry/apimachinery': '/packages/apimachinery/src/index.ts',

@@ -6,12 +6,17 @@ import { connection, request, start } from './testing.ts';
 const direct = connection(0, { from: undefined, service: undefined, address: '10.128.0.2' });
 
 test.each([
-  ['wherry-dashboard', 0],
-  ['kubectl/v1.37', 1],
-])('a request of %s through the proxy leaves %d connections', (userAgent, count) => {
+  ['wherry-dashboard', 0, 0],
+  ['wherry-dashboard', 100, 1],
+  ['kubectl/v1.37', 0, 1],
+])('a request of %s through the proxy, %d ms after a connection, leaves %d connections', (userAgent, ms, count) => {
   const model = new PictureModel(start);
   model.connectionLog.receive(direct, start);
-  model.receive(request(1, { userAgent, verb: 'get', kind: 'Service', subresource: 'proxy' }), apiserver('a:1'), start);
+  model.receive(
+    request(ms, { userAgent, verb: 'get', kind: 'Service', subresource: 'proxy' }),
+    apiserver('a:1'),
+    start,
+  );
   model.tick(start + 1_000);
   expect(model.connectionLog.since(0)).toHaveLength(count);
   expect(model.connections.isEmpty).toBe(count === 0);

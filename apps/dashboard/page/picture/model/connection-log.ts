@@ -1,4 +1,4 @@
-import type { TraceConnection } from '@wherry/client/trace';
+import type { TraceConnection, TraceRequest } from '@wherry/client/trace';
 
 export interface LoggedConnection {
   /** Counts the connections, from 1. */
@@ -29,8 +29,10 @@ export class ConnectionLog {
   }
 
   /** Drops the connection of a request that the dashboard has just sent through the apiserver's proxy. */
-  dropProxied(): void {
-    this.#held.pop();
+  dropProxied({ time, endTime }: TraceRequest): void {
+    // A request for a Service without endpoints has no connection. Times have the order of their texts.
+    const index = this.#held.findLastIndex(({ connection }) => time <= connection.time && connection.time <= endTime);
+    if (index >= 0) this.#held.splice(index, 1);
   }
 
   /** Adds the connections that no request of the dashboard has claimed. */

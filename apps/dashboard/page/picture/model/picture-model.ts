@@ -121,7 +121,8 @@ export class PictureModel {
   receive(message: TraceRequest | TraceEvent, server: Component, now: number): void {
     this.log.add(message);
     const isProxied = message.type === 'REQUEST' && message.subresource === 'proxy';
-    if (isProxied && componentOf(message, this.#addresses)?.id === dashboard.id) this.connectionLog.dropProxied();
+    if (isProxied && componentOf(message, this.#addresses)?.id === dashboard.id)
+      this.connectionLog.dropProxied(message);
     if (message.type === 'REQUEST' && isOld(message)) return;
     this.#order.add(message, now, server);
   }

@@ -14,6 +14,9 @@ interface Props {
   readonly onKeep: (request: RecentRequest | undefined) => void;
 }
 
+/** A screen reader would never stop reading the requests of a loop. */
+const maxAnnouncements = 3;
+
 /** Shows the way of a request as text, and lists the other recent requests. */
 export function RequestPanel({ picture, shown, recent, steps, isKept, onKeep }: Props): VNode {
   const button = (request: RecentRequest): VNode => {
@@ -26,12 +29,15 @@ export function RequestPanel({ picture, shown, recent, steps, isKept, onKeep }: 
       <span>${titleOf(connection)}</span>${count > 1 && html`<small>${count} ×</small>`}
     </button>`;
   };
+  // A kept request needs its button, also after newer ones have pushed it out of the list.
+  const listed = shown === undefined || recent.some(({ group }) => group === shown.group) ? recent : [...recent, shown];
+  const isRepeated = !isKept && (shown?.count ?? 0) > maxAnnouncements;
   return html`<section class="application-request" aria-label="Way of the request">
     ${shown && html`<h2>${isKept ? 'Chosen request' : 'Last request'} <small>simulated, at ${shown.connection.time.slice(11, 19)}</small></h2>`}
-    <div aria-live="polite">
+    <div aria-live=${isRepeated ? 'off' : 'polite'}>
       ${shown === undefined ? html`<p class="picture-quiet">${explainSilence(picture)}</p>` : html`<ol>${steps.map(StepLine)}</ol>`}
     </div>
-    ${shown && html`<div class="application-recent" role="group" aria-label="Recent requests">${recent.map(button)}</div>`}
+    ${shown && html`<div class="application-recent" role="group" aria-label="Recent requests">${listed.map(button)}</div>`}
   </section>` as VNode;
 }
 

@@ -61,7 +61,7 @@ export async function readDataFiles(): Promise<(readonly [string, Buffer])[]> {
 
 /** Reads the source files to which the tour, the picture and the lessons link. A link to a folder shows its README. */
 export async function readLinkedSources(): Promise<(readonly [string, Buffer])[]> {
-  const modules = ['tour/steps.ts', 'picture/view/about.ts'];
+  const modules = ['tour/steps.ts', 'picture/view/about.ts', 'picture/application/rules/sections.ts'];
   const texts = await Promise.all(modules.map((path) => readFile(join(page, path), 'utf8')));
   const lessons = (await readDataFiles()).map(([, contents]) => contents.toString());
   const links = [

@@ -13,7 +13,7 @@ interface Exercise {
   readonly hints: readonly string[];
   readonly solution: string;
   readonly explanation: string;
-  readonly goal: { readonly type: string } & Readonly<Record<string, unknown>>;
+  readonly goal: Goal;
   readonly needsStorage?: boolean;
   readonly objects?: readonly KubeObject[];
   /** The goal is about the first. */
@@ -24,6 +24,12 @@ interface Exercise {
   readonly keywords?: unknown;
   readonly cause?: unknown;
 }
+
+type Goal =
+  | { readonly type: 'ready' | 'endpoints' }
+  | { readonly type: 'quota'; readonly pods: number }
+  | { readonly type: 'connection'; readonly from: string; readonly port: number }
+  | { readonly type: 'access'; readonly verb: string; readonly resource: string };
 
 const goalTypes = ['ready', 'endpoints', 'quota', 'connection', 'access'];
 
@@ -63,7 +69,7 @@ export function parseYamlExercise(text: string): Lesson {
 
 function conditionOf({ goal, apps }: Exercise): Condition {
   const { name } = apps[0]!;
-  const quote = (value: unknown): string => JSON.stringify(String(value));
+  const quote = (value: string | number): string => JSON.stringify(String(value));
   const condition = (label: string, text: string): Condition => ({
     line: 1,
     label: [element('p', label)],
@@ -78,18 +84,18 @@ function conditionOf({ goal, apps }: Exercise): Condition {
       );
     case 'quota':
       return condition(
-        `There is room for ${goal['pods']} pods.`,
-        `list('quota').all(q, !q.spec.?hard.pods.hasValue() || !quantity(q.spec.hard.pods).isLessThan(quantity(${quote(goal['pods'])})))`,
+        `There is room for ${goal.pods} pods.`,
+        `list('quota').all(q, !q.spec.?hard.pods.hasValue() || !quantity(q.spec.hard.pods).isLessThan(quantity(${quote(goal.pods)})))`,
       );
     case 'connection':
       return condition(
-        `${goal['from']} reaches ${name}.`,
-        `reaches(${quote(`app=${goal['from']}`)}, ${quote(`${name}:${goal['port']}`)})`,
+        `${goal.from} reaches ${name}.`,
+        `reaches(${quote(`app=${goal.from}`)}, ${quote(`${name}:${goal.port}`)})`,
       );
     case 'access':
       return condition(
-        `${name} may ${goal['verb']} ${goal['resource']}.`,
-        `can(${quote(name)}, ${quote(goal['verb'])}, ${quote(goal['resource'])})`,
+        `${name} may ${goal.verb} ${goal.resource}.`,
+        `can(${quote(name)}, ${quote(goal.verb)}, ${quote(goal.resource)})`,
       );
     default:
       return condition(`The pods of ${name} are ready.`, `isRolledOut(get(${quote(`deployment/${name}`)}))`);

@@ -66,8 +66,11 @@ function Place({ lesson, namespace }: Running): VNode {
   const namesNamespace = commands.every(({ text }) => text.includes('$NAMESPACE'));
   const selection = `kubectl config set-context --current --namespace=${namespace}`;
   return html`<p class="muted">The lesson runs in the namespace ${namespace}. See ${objects}.</p>
-    ${!namesNamespace && html`<p class="muted">Select it in your terminal, and select your own namespace again after the lesson:</p>
-      <${Command} text=${selection} canCopy />`}
+    ${
+      !namesNamespace &&
+      html`<p class="muted">Select it in your terminal, and select your own namespace again after the lesson:</p>
+      <${Command} text=${selection} canCopy />`
+    }
     ${
       lesson.id === foreignId &&
       html`<p class="notice notice-warning"><span>This lesson is not from Wherry, and your own terminal could harm your

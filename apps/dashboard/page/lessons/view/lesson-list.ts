@@ -45,7 +45,7 @@ function OpenForm({ isBusy, onOpen }: Pick<Props, 'isBusy' | 'onOpen'>): VNode {
   };
   const openLink = (event: SubmitEvent): void => {
     event.preventDefault();
-    const link = String(new FormData(event.currentTarget as HTMLFormElement).get('link'));
+    const link = new FormData(event.currentTarget as HTMLFormElement).get('link') as string;
     onOpen(async () => ({ format: 'markdown', text: await readLessonLink(link) }));
   };
   return html`<h2>Open another lesson</h2>

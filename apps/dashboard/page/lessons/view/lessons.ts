@@ -86,7 +86,7 @@ function Panel({ namespace, running, setRunning }: PanelProps): VNode {
 function Failure({ message }: { readonly message: string }): VNode {
   const paragraph = useRef<HTMLElement>(null);
   // The form for files is at the end of a long list.
-  useEffect(() => void paragraph.current?.scrollIntoView({ block: 'center' }), []);
+  useEffect(() => paragraph.current?.scrollIntoView({ block: 'center' }), []);
   return html`<p class="picture-problem" role="alert" ref=${paragraph}>${message.slice(0, 600)}</p>`;
 }
 

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { down, get, up } from '../../harness/hosts/one-host.ts';
 import { kubectl } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 import { repeatedExercises, solveExercise, takeTour } from './lessons.ts';
 import { type DashboardProcess, openPage, runDashboard, startBrowser } from '../../harness/open-page.ts';
 import { shellFor } from './play.ts';
@@ -42,6 +43,21 @@ test('the tour shows the messages up to those of kube-proxy', async () => {
 test.for(repeatedExercises)('the solution of "%s" repairs the fault', async (title) => {
   await removeLessons();
   await solveExercise(await open('/exercises'), title, shellFor(kubeconfig));
+});
+
+test('the kernel has the rules that the picture shows for a Service', async () => {
+  await removeLessons();
+  const page = await open('/picture?view=application&namespace=kube-system');
+  await page.getByText('Real nodes report no connections').waitFor();
+  await page.getByRole('button', { name: "kube-proxy's rules for Service kube-dns" }).click();
+  await page.getByText('-j DNAT').first().waitFor();
+  const shown = await page.locator('.application-rules pre code').allTextContents();
+  // iptables-save has its own order of options, so only the chain and the target are compared.
+  const outline = (rule: string): string => rule.replace(/^(-A \S+) .*?(-j .*)$/, '$1 $2');
+  await eventually(async () => {
+    const installed = (await ok('iptables-save', ['-t', 'nat'])).split('\n');
+    expect(installed.map(outline)).toEqual(expect.arrayContaining(shown.map(outline)));
+  });
 });
 
 test('the picture shows a rollout, and the pods have logs and a shell', async () => {

@@ -27,6 +27,7 @@ const theme = EditorView.theme({
   '&': { height: '100%', backgroundColor: 'var(--surface)', color: 'var(--text)', fontSize: 'var(--size-small)' },
   '.cm-scroller': { fontFamily: 'var(--font-mono)', lineHeight: '1.55' },
   '.cm-gutters': { backgroundColor: 'var(--surface)', color: 'var(--text-muted)', border: 'none' },
+  '.cm-placeholder': { color: 'var(--text-muted)' },
   '.cm-cursor': { borderLeftColor: 'var(--text)' },
   '&.cm-focused > .cm-scroller > .cm-selectionLayer .cm-selectionBackground, .cm-selectionBackground': {
     backgroundColor: 'var(--accent-soft)',
@@ -55,6 +56,8 @@ const theme = EditorView.theme({
 export function viewerExtensions(): Extension[] {
   return [
     EditorView.cspNonce.of(styleNonce()),
+    // The keyboard must reach the text to scroll it, also if it is not editable.
+    EditorView.contentAttributes.of({ tabindex: '0' }),
     EditorView.lineWrapping,
     theme,
     yaml(),

@@ -16,6 +16,8 @@ beforeAll(async () => {
     await page.getByText('Paste or drop YAML here.').waitFor();
   }
   await play.shell('kubectl rollout status deployment/web && kubectl wait pod/client --for=condition=Ready');
+  // The editor's dry run of a sample can arrive after its creation, and the browser logs that conflict.
+  expect(play.errors.splice(0).filter((error) => !error.includes('409'))).toEqual([]);
 });
 afterAll(() => play[Symbol.asyncDispose]());
 

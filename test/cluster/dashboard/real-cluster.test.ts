@@ -6,6 +6,7 @@ import { exampleLesson } from '../../harness/example-lesson.ts';
 import { down, get, up } from '../../harness/hosts/one-host.ts';
 import { kubectl } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 import { openLessonFile, repeatedExercises, solveExercise, takeTour } from './lessons.ts';
 import { type DashboardProcess, openPage, runDashboard, startBrowser } from '../../harness/open-page.ts';
 import { shellFor } from './play.ts';
@@ -51,6 +52,21 @@ test('a lesson from a file does not start', async () => {
   await openLessonFile(page, exampleLesson);
   await page.getByRole('alert').getByText('Needs the simulated cluster').waitFor();
   expect(await ok(kubectl, ['get', 'namespaces'])).not.toContain('exercise-');
+});
+
+test('the kernel has the rules that the picture shows for a Service', async () => {
+  await removeLessons();
+  const page = await open('/picture?view=application&namespace=kube-system');
+  await page.getByText('Real nodes report no connections').waitFor();
+  await page.getByRole('button', { name: "kube-proxy's rules for Service kube-dns" }).click();
+  await page.getByText('-j DNAT').first().waitFor();
+  const shown = await page.locator('.application-rules pre code').allTextContents();
+  // iptables-save has its own order of options, so only the chain and the target are compared.
+  const outline = (rule: string): string => rule.replace(/^(-A \S+) .*?(-j .*)$/, '$1 $2');
+  await eventually(async () => {
+    const installed = (await ok('iptables-save', ['-t', 'nat'])).split('\n');
+    expect(installed.map(outline)).toEqual(expect.arrayContaining(shown.map(outline)));
+  });
 });
 
 test('the picture shows a rollout, and the pods have logs and a shell', async () => {

@@ -76,6 +76,7 @@ const absentPage: Omit<PageApi, 'setClock'> = {
   print: async () => undefined,
   edit: needsPerson,
   share: needsPerson,
+  setStopped: () => undefined,
   warn: () => undefined,
   moved: () => undefined,
 };

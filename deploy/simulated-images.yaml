@@ -178,7 +178,8 @@
       requestLog: '${method} ${path}'
 
 # deploy/demo
-- names: [wherry/demo]
+- &demo
+  names: [wherry/demo]
   tags: ['1']
   command: [node, /srv/server.mjs]
   env: { MESSAGE: Hello from Wherry, PORT: '8080' }
@@ -280,6 +281,9 @@
   commands: []
   flags: { port: '80' }
   ports: ['${port}']
+- <<: *demo
+  lifelike: true
+  cpuPerRequestMs: 1
 
 # Databases
 - <<: *redis

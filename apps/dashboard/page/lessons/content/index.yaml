@@ -1,5 +1,15 @@
 # The lessons by their folders, in the order of the list. Each one is the file FOLDER/NAME.md.
-course: []
+course:
+  - first-pod
+  - scheduler
+  - controllers
+  - service
+  - rollout
+  - configuration
+  - volume
+  - ingress
+  - lost-node
+  - autoscaling
 exercises:
   - crash
   - image

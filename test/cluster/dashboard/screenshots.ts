@@ -93,6 +93,23 @@ async function shootPlayground(browser: Browser): Promise<number> {
   return save(page, 'playground');
 }
 
+async function shootLesson(browser: Browser): Promise<number> {
+  using server = await servePlayground();
+  const page = await browser.newPage({ viewport: { width: 1440, height: 815 }, deviceScaleFactor: 1.5 });
+  page.setDefaultTimeout(120_000);
+  const view = page.frameLocator('iframe');
+  await page.goto(`${server.url}#lesson=service`);
+  await page.getByRole('button', { name: 'Start', exact: true }).click();
+  for (let step = 1; step < 3; step++) {
+    await view.getByRole('button', { name: 'Run', exact: true }).click();
+    await view.getByRole('button', { name: 'Next step' }).click();
+  }
+  await view.getByRole('button', { name: 'Run', exact: true }).first().click();
+  await page.getByText('Hello from Wherry').waitFor();
+  await page.waitForTimeout(3_000);
+  return save(page, 'lesson');
+}
+
 /** Saves a picture of a page, and closes it. @returns its size in bytes */
 async function save(page: Page, name: string): Promise<number> {
   const context = page.context();
@@ -136,4 +153,5 @@ for (const shot of shots.filter(({ name }) => positionals.length === 0 || positi
   console.log(`docs/pictures/${shot.name}.webp  ${Math.round(bytes / 1_000)} kB`);
 }
 if (positionals.length === 0 || positionals.includes('playground')) total += await shootPlayground(browser);
+if (positionals.length === 0 || positionals.includes('lesson')) total += await shootLesson(browser);
 if (total > maxBytes) throw new Error(`the pictures have ${total} bytes, and ${maxBytes} are allowed`);

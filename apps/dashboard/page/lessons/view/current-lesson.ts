@@ -3,7 +3,7 @@ import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { host } from '../../client/host.ts';
 import { linkTo } from '../../state/address.ts';
-import { commandsOf, foreignId, type Content } from '../format/lesson.ts';
+import { commandsOf, foreignId, type Content, type Step } from '../format/lesson.ts';
 import type { Running } from '../run/lesson-runner.ts';
 import { useProgress, type Progress } from '../run/progress.ts';
 import { Command, LessonText } from './lesson-text.ts';
@@ -37,6 +37,7 @@ export function CurrentLesson(props: Props): VNode {
   const help = (name: string, content: readonly Content[]): VNode =>
     html`<section key=${name} class="lesson-help" aria-label=${name}><h3>${name}</h3>${text(content)}</section>`;
   const hints = step.hints.slice(0, helps).map((hint, at) => help(`Hint ${at + 1}`, hint));
+  const solution = isDone ? withoutRepeats(step) : step.solution;
   const position = steps.length > 1 ? `Step ${index + 1} of ${steps.length}` : level;
   return html`<div class="lesson">
     <div class="lesson-head">
@@ -48,13 +49,19 @@ export function CurrentLesson(props: Props): VNode {
       ${index === 0 && html`<${Place} lesson=${lesson} namespace=${namespace} />`}
       ${steps.length > 1 && html`<h3>${step.title}</h3>`}
       ${text(step.text)}
-      <div aria-live="polite">${hints}${showsSolution && help('Solution', step.solution)}</div>
+      <div aria-live="polite">${hints}${showsSolution && help('Solution', solution)}</div>
     </div>
     <div class="lesson-foot">
       <${VerdictLine} verdict=${verdict} namespace=${namespace} />
       <${Buttons} ...${props} progress=${progress} />
     </div>
   </div>`;
+}
+
+/** Returns the solution without the commands that the learner has just run from the text. */
+function withoutRepeats({ text, solution }: Step): Content[] {
+  const known = commandsOf(text).map((command) => command.text);
+  return solution.filter((part) => typeof part === 'string' || part.type !== 'code' || !known.includes(part.text));
 }
 
 /** Explains where the commands run. */

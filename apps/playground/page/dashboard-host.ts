@@ -1,5 +1,6 @@
 import type { Host } from '@wherry/dashboard/page/client/host.ts';
 import { aheadMs, cluster } from './cluster.ts';
+import { onView } from './layout.ts';
 import { setNamespace } from './lesson-namespace.ts';
 import { rehearse } from './rehearse.ts';
 import { storage } from './storage.ts';
@@ -13,6 +14,7 @@ export const dashboardHost: Host = {
   urlOfFile: (path) => (path.startsWith('/sources/') ? `.${path}.txt` : `.${path}`),
   storage,
   rehearse,
+  onView,
   terminal: { run: (command) => void runInTerminal(command), setNamespace },
   window,
   linkPrefix: `${location.pathname}#`,

@@ -11,6 +11,7 @@ import { dashboardHost } from './dashboard-host.ts';
 import { confirmReset, openDialog, welcome } from './dialogs.ts';
 import { Divider } from './divider.ts';
 import { acceptDrops } from './files.ts';
+import { isTerminalBelow } from './layout.ts';
 import { focusTerminal, print, TerminalPane, terminalSize } from './terminal-pane.ts';
 
 const waitingTexts = {
@@ -69,7 +70,9 @@ function connectFrame({ target }: Event): void {
 function Playground(): VNode {
   const current = useStore(phase);
   const messages = useStore(notices);
-  const size = useStore(terminalSize);
+  const chosenSize = useStore(terminalSize);
+  const size = current === 'running' ? chosenSize : 'normal';
+  const isBelow = useStore(isTerminalBelow) && size === 'normal';
   const content =
     current === 'running'
       ? html`<iframe title="Dashboard" src="dashboard.html" onLoad=${connectFrame}></iframe>`
@@ -79,7 +82,7 @@ function Playground(): VNode {
       (message) => html`<div class="notice notice-warning" key=${message}><p>${message}</p>
         <button class="button" onClick=${() => notices.set(messages.filter((one) => one !== message))}>Close</button></div>`,
     )}</div>
-    <main class=${`tab-panes terminal-${current === 'running' ? size : 'normal'}`}>
+    <main class=${`tab-panes terminal-${size} ${isBelow ? 'terminal-below' : ''}`}>
       <div class="tab-dashboard">${content}</div>
       <${Divider} />
       <${TerminalPane}><${Controls} onAbout=${offerWays} /><//>

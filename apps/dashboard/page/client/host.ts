@@ -15,6 +15,8 @@ export interface Host {
   readonly linkPrefix: string;
   /** Plays the loss of a node on a copy of the cluster, in place of the dashboard's server. */
   rehearse?(node: string, signal: AbortSignal): Promise<RehearsalReport>;
+  /** Is called with the path of each route that opens. */
+  onView?(path: string): void;
   /** The simulated terminal beside the page. */
   readonly terminal?: {
     run(command: string): void;

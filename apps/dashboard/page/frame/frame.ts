@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import { html } from 'htm/preact';
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import { host } from '../client/host.ts';
 import { findRoute, routes } from '../routes.ts';
 import { linkTo, setQuery, useAddress } from '../state/address.ts';
 import { useObject } from '../state/live-list.ts';
@@ -65,6 +66,7 @@ function CurrentView(): VNode {
   useLayoutEffect(() => {
     if (found === undefined) return;
     setTitle(found.route.title);
+    host.onView?.(found.route.path);
     found.route.load().then(
       (view) => setLoaded({ path: found.route.path, view }),
       (error: Error) => setLoaded({ path: found.route.path, error }),

@@ -15,7 +15,7 @@ interface Props {
 
 /**
  * The picture beside the text of a lesson, without panels and controls. Users who may not read the trace get only the
- * view "Application". The CSS variable `--diagram-height` sets the height from which its diagram scrolls.
+ * view "Application".
  */
 export function LessonPicture({ namespace, initialView }: Props): VNode {
   const picture = usePicture();

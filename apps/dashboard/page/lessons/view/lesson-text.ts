@@ -2,6 +2,7 @@ import { html } from 'htm/preact';
 import { h, type ComponentChild, type VNode } from 'preact';
 import { host } from '../../client/host.ts';
 import { SourceLink } from '../../picture/code/source-link.ts';
+import { commandWords } from '../../ui/command-words.ts';
 import { CopyButton } from '../../ui/copy-button.ts';
 import { foreignId, isCommand, isTypable, type Content } from '../format/lesson.ts';
 import type { Running } from '../run/lesson-runner.ts';
@@ -18,7 +19,7 @@ export function Command({ text, canCopy }: { readonly text: string; readonly can
     terminal &&
     html`<button class="button" title="Run in the terminal" onClick=${() => terminal.run(text)}>Run</button>`;
   return html`<div class="lesson-command" role="group" aria-label="Command">
-    <pre><code>${text}</code></pre>
+    <pre><code>${commandWords(text)}</code></pre>
     ${isTypable(text) && html`<div>${run}${canCopy && html`<${CopyButton} command=${text} />`}</div>`}
   </div>`;
 }

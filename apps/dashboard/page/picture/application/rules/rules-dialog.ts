@@ -2,6 +2,7 @@ import type { Service } from '@wherry/api';
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { commandWords } from '../../../ui/command-words.ts';
 import { Dialog } from '../../../ui/dialog.ts';
 import { SourceLink } from '../../code/source-link.ts';
 import type { NodeInfo } from '../../model/picture-model.ts';
@@ -65,8 +66,11 @@ function Section({ title, text, lines }: RuleSection): VNode {
 /** The comment is faint and the target is bold, so that the eye finds what a rule does. */
 function RuleLine(line: string): VNode {
   const targetAt = line.lastIndexOf(' -j ');
-  const [start, comment, matches] = line.slice(0, targetAt).split(/( -m comment --comment (?:".*?"|\S+))/);
-  const target = line.slice(targetAt);
+  const [start, comment, matches] = line
+    .slice(0, targetAt)
+    .split(/( -m comment --comment (?:".*?"|\S+))/)
+    .map(commandWords);
+  const target = commandWords(line.slice(targetAt));
   return html`<code>${start}<span class="picture-quiet">${comment}</span>${matches}<b>${target}</b></code>` as VNode;
 }
 

@@ -70,7 +70,7 @@ const shots: readonly Shot[] = [
 
 async function shoot(browser: Browser, address: string, shot: Shot, kubectl: Kubectl): Promise<number> {
   const { name, prepare } = shot;
-  const context = await browser.newContext({ viewport: size, deviceScaleFactor: 2 });
+  const context = await browser.newContext({ viewport: size, deviceScaleFactor: 1.5 });
   context.setDefaultTimeout(120_000);
   const page = await context.newPage();
   await page.goto(address);
@@ -81,7 +81,7 @@ async function shoot(browser: Browser, address: string, shot: Shot, kubectl: Kub
 
 async function shootPlayground(browser: Browser): Promise<number> {
   using server = await servePlayground();
-  const page = await browser.newPage({ viewport: { width: 1440, height: 815 }, deviceScaleFactor: 2 });
+  const page = await browser.newPage({ viewport: { width: 1440, height: 815 }, deviceScaleFactor: 1.5 });
   const view = page.frameLocator('iframe');
   await page.goto(`${server.url}#/picture`);
   await view.locator('[data-node]').first().waitFor();

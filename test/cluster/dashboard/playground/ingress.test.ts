@@ -12,6 +12,9 @@ test('curl reaches a pod through an Ingress on port 80, also after a reload', as
   expect(await tab.run('! curl --resolve shop.example.com:80:127.0.0.1 shop.example.com')).toContain('Host: NAME');
   await tab.page.reload();
   await tab.shows('Type help');
+  const view = await tab.show('/picture');
+  for (const card of ['[data-component=scheduler]', '[data-node=node-1]'])
+    await view.locator(card).getByText('stopped', { exact: true }).waitFor();
   await tab.sees(request, 'Welcome to nginx');
 });
 
@@ -23,6 +26,9 @@ test('the menu follows wherry simulate, why prints its commands, and parts stay 
   await tab.page.reload();
   await tab.page.getByText('Stopped: scheduler, node-1').waitFor();
   await tab.shows('Type help');
+  const view = await tab.show('/picture');
+  for (const card of ['[data-component=scheduler]', '[data-node=node-1]'])
+    await view.locator(card).getByText('stopped', { exact: true }).waitFor();
   await tab.choose('Clock', 'Skip 6 minutes');
   expect(await tab.run('kubectl get pod web')).toContain('Pending');
   const repairs = await tab.run("wherry why -A | grep -o 'wherry simulate .*'");

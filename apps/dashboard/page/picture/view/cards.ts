@@ -14,6 +14,8 @@ export interface CardProps {
   readonly layout: Layout;
   readonly snapshot: Snapshot;
   readonly selection: Selection | undefined;
+  /** The parts of a simulated cluster that the user has stopped: `scheduler`, `controllers`, and names of nodes. */
+  readonly stopped: readonly string[];
   readonly onSelect: Select;
 }
 
@@ -27,6 +29,7 @@ function Card({
   layout,
   snapshot,
   selection,
+  stopped,
   onSelect,
   children,
 }: CardProps & { children?: ComponentChildren }) {
@@ -40,7 +43,12 @@ function Card({
     <div class="picture-title"><${Icon} name=${component.kind} /><b>${title}</b></div>
     <p class="picture-purpose">${purpose}</p>
     ${children}
+    ${stopped.includes(component.kind) && html`<${StoppedTag} />`}
   </div>` as VNode;
+}
+
+export function StoppedTag(): VNode {
+  return html`<span class="picture-stopped">stopped</span>` as VNode;
 }
 
 export function SchedulerCard(props: CardProps): VNode {

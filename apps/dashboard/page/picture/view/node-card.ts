@@ -4,7 +4,7 @@ import { kubelet, proxy, type Component } from '../model/component.ts';
 import type { NodeInfo } from '../model/picture-model.ts';
 import type { PodState } from '../model/pod-states.ts';
 import { about } from './about.ts';
-import { styleOf, stateClasses, type CardProps } from './cards.ts';
+import { styleOf, stateClasses, StoppedTag, type CardProps } from './cards.ts';
 import { Icon } from './icons.ts';
 import { PodTiles } from './pod-tiles.ts';
 
@@ -13,7 +13,7 @@ interface Props extends Omit<CardProps, 'component'> {
   readonly pods: readonly PodState[];
 }
 
-export function NodeCard({ node, pods, layout, snapshot, selection, onSelect }: Props): VNode | null {
+export function NodeCard({ node, pods, layout, snapshot, selection, stopped, onSelect }: Props): VNode | null {
   const place = layout.nodes.get(node.name);
   if (place === undefined) return null;
   const { podRows, part: daemons } = layout.sizes;
@@ -30,6 +30,7 @@ export function NodeCard({ node, pods, layout, snapshot, selection, onSelect }: 
   return html`<div class=${node.isReady ? 'picture-node' : 'picture-node lost'} style=${styleOf(place)} data-node=${node.name}>
     <div class="picture-title"><${Icon} name="node" size=${17} /><b title=${node.name}>${node.name}</b>
       ${node.isReady ? null : html`<span class="picture-lost">no signal</span>`}</div>
+    ${stopped.includes(node.name) && html`<${StoppedTag} />`}
     ${part(kubelet(node.name))}
     ${node.hasProxy ? part(proxy(node.name)) : null}
     <div class="picture-area" style=${`top:${daemons.top + daemons.height + 5}px`}><${PodTiles} pods=${pods} room=${{ width: place.width - 18, rows: node.taints.length > 0 ? podRows - 1 : podRows }} onSelect=${onSelect} /></div>

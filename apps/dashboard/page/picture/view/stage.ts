@@ -1,6 +1,8 @@
+import { readStoppedStatus, stoppedPartsNamespace } from '@wherry/api/stopped-parts';
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useObject } from '../../state/live-list.ts';
 import { controllers, kubelet, proxy, scheduler } from '../model/component.ts';
 import { maxNodes, type PictureModel } from '../model/picture-model.ts';
 import type { PodState } from '../model/pod-states.ts';
@@ -43,7 +45,8 @@ export function Stage(props: Props): VNode {
   usePainter({ ...props, layout, canvases, probe });
   const shown = model.nodes.slice(0, maxNodes);
   const podsOf = (name: string | undefined): PodState[] => snapshot.pods.filter(({ node }) => node === name);
-  const common = { layout, snapshot, selection, onSelect };
+  const { object: system } = useObject({ group: '', version: 'v1', plural: 'namespaces', name: stoppedPartsNamespace });
+  const common = { layout, snapshot, selection, stopped: readStoppedStatus(system) ?? [], onSelect };
   const [first] = model.apiservers;
   return html`<div class=${`picture-stage ${layout.sizes.name}`} ref=${frame} style=${`height:${layout.height.toFixed(0)}px`}>
     <i ref=${probe} hidden></i>

@@ -70,7 +70,7 @@ const shots: readonly Shot[] = [
 
 async function shoot(browser: Browser, address: string, shot: Shot, kubectl: Kubectl): Promise<number> {
   const { name, prepare } = shot;
-  const context = await browser.newContext({ viewport: size, deviceScaleFactor: 1.5 });
+  const context = await browser.newContext({ viewport: size, deviceScaleFactor: 2 });
   context.setDefaultTimeout(120_000);
   const page = await context.newPage();
   await page.goto(address);
@@ -81,7 +81,7 @@ async function shoot(browser: Browser, address: string, shot: Shot, kubectl: Kub
 
 async function shootPlayground(browser: Browser): Promise<number> {
   using server = await servePlayground();
-  const page = await browser.newPage({ viewport: { width: 1440, height: 815 }, deviceScaleFactor: 1.5 });
+  const page = await browser.newPage({ viewport: { width: 1440, height: 815 }, deviceScaleFactor: 2 });
   const view = page.frameLocator('iframe');
   await page.goto(`${server.url}#/picture`);
   await view.locator('[data-node]').first().waitFor();
@@ -95,7 +95,7 @@ async function shootPlayground(browser: Browser): Promise<number> {
 
 async function shootLesson(browser: Browser): Promise<number> {
   using server = await servePlayground();
-  const page = await browser.newPage({ viewport: { width: 1440, height: 815 }, deviceScaleFactor: 1.5 });
+  const page = await browser.newPage({ viewport: { width: 1440, height: 815 }, deviceScaleFactor: 2 });
   page.setDefaultTimeout(120_000);
   const view = page.frameLocator('iframe');
   await page.goto(`${server.url}#lesson=service`);
@@ -114,7 +114,7 @@ async function shootLesson(browser: Browser): Promise<number> {
 async function save(page: Page, name: string): Promise<number> {
   const context = page.context();
   const session = await context.newCDPSession(page);
-  const { data } = await session.send('Page.captureScreenshot', { format: 'webp', quality: 82 });
+  const { data } = await session.send('Page.captureScreenshot', { format: 'webp', quality: 68 });
   const image = Buffer.from(data, 'base64');
   await writeFile(join(folder, `${name}.webp`), image);
   await context.close();

@@ -44,6 +44,8 @@ export function linkTo(path: string, query: Readonly<Record<string, string | und
 
 /** Lets links within the page change the view without loading the page again. Call it once, at the start. */
 export function startNavigation(): void {
+  // A link of the playground can change the address while the page loads.
+  store.set(readAddress());
   const { name, isLimited } = userNamespace();
   const { token, namespace } = store.get().query;
   // A user who can see all namespaces starts in that of the context, and may leave it.

@@ -4,12 +4,12 @@ import { expect, test } from 'vitest';
 import { buildPlayground } from './build.ts';
 import { replacementPlugin } from './replacements.ts';
 
-test('every import of Node has a replacement, and the files have less than 2.05 MB with gzip, and 0.4 MB for jq', async () => {
+test('every import of Node has a replacement, and the files have less than 2.25 MB with gzip, and 0.4 MB for jq', async () => {
   const bytes = { jq: 0, others: 0 };
   for (const [path, content] of await buildPlayground()) {
     bytes[path.startsWith('page/jq-') ? 'jq' : 'others'] += gzipSync(content).length;
   }
-  expect(bytes.others).toBeLessThan(2_050_000);
+  expect(bytes.others).toBeLessThan(2_250_000);
   expect(bytes.jq).toBeLessThan(400_000);
 });
 

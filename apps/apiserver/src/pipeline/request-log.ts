@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import { StatusError } from '@wherry/apimachinery';
 import type { Logger } from '@wherry/daemon';
 import { StorageError } from '@wherry/store';
 import { isAllowed, type IdentifiedRequest } from '../access/identify.ts';
@@ -78,8 +79,12 @@ export class RequestLog {
   failed(method: string, url: string, error: unknown): void {
     // A full store is logged once, and not for each write that it refuses.
     if (error instanceof StorageError && error.code === 'no-space') return;
-    const err = errorForLog(parseRequestInfo(method, url.split('?', 1)[0]!, undefined), error);
-    this.#log.error({ method: truncate(method, maxName), url: truncate(url, maxText), err }, 'request failed');
+    const info = parseRequestInfo(method, url.split('?', 1)[0]!, undefined);
+    const err = errorForLog(info, error);
+    // An application that does not answer through the proxy is no fault of the apiserver.
+    const isBackendDown = info.subresource === 'proxy' && error instanceof StatusError && error.code === 503;
+    const level = isBackendDown ? 'warn' : 'error';
+    this.#log[level]({ method: truncate(method, maxName), url: truncate(url, maxText), err }, 'request failed');
   }
 }
 

@@ -70,7 +70,7 @@ const shots: readonly Shot[] = [
 
 async function shoot(browser: Browser, address: string, shot: Shot, kubectl: Kubectl): Promise<number> {
   const { name, prepare } = shot;
-  const context = await browser.newContext({ viewport: size, deviceScaleFactor: 2 });
+  const context = await browser.newContext({ viewport: size, deviceScaleFactor: 1.5 });
   context.setDefaultTimeout(120_000);
   const page = await context.newPage();
   await page.goto(address);
@@ -81,7 +81,7 @@ async function shoot(browser: Browser, address: string, shot: Shot, kubectl: Kub
 
 async function shootPlayground(browser: Browser): Promise<number> {
   using server = await servePlayground();
-  const page = await browser.newPage({ viewport: { width: 1440, height: 815 }, deviceScaleFactor: 2 });
+  const page = await browser.newPage({ viewport: { width: 1440, height: 815 }, deviceScaleFactor: 1.5 });
   const view = page.frameLocator('iframe');
   await page.goto(`${server.url}#/picture`);
   await view.locator('[data-node]').first().waitFor();
@@ -91,6 +91,23 @@ async function shootPlayground(browser: Browser): Promise<number> {
   await page.keyboard.type('kubectl scale deployment shop --replicas=8\n');
   await view.locator('.picture-node [data-pod]').nth(5).waitFor();
   return save(page, 'playground');
+}
+
+async function shootLesson(browser: Browser): Promise<number> {
+  using server = await servePlayground();
+  const page = await browser.newPage({ viewport: { width: 1440, height: 815 }, deviceScaleFactor: 1.5 });
+  page.setDefaultTimeout(120_000);
+  const view = page.frameLocator('iframe');
+  await page.goto(`${server.url}#lesson=service`);
+  await page.getByRole('button', { name: 'Start', exact: true }).click();
+  for (let step = 1; step < 3; step++) {
+    await view.getByRole('button', { name: 'Run', exact: true }).click();
+    await view.getByRole('button', { name: 'Next step' }).click();
+  }
+  await view.getByRole('button', { name: 'Run', exact: true }).first().click();
+  await page.getByText('Hello from Wherry').waitFor();
+  await page.waitForTimeout(3_000);
+  return save(page, 'lesson');
 }
 
 /** Saves a picture of a page, and closes it. @returns its size in bytes */
@@ -136,4 +153,5 @@ for (const shot of shots.filter(({ name }) => positionals.length === 0 || positi
   console.log(`docs/pictures/${shot.name}.webp  ${Math.round(bytes / 1_000)} kB`);
 }
 if (positionals.length === 0 || positionals.includes('playground')) total += await shootPlayground(browser);
+if (positionals.length === 0 || positionals.includes('lesson')) total += await shootLesson(browser);
 if (total > maxBytes) throw new Error(`the pictures have ${total} bytes, and ${maxBytes} are allowed`);

@@ -5,6 +5,7 @@ import { readLessonFile } from '@wherry/dashboard/page/lessons/format/lesson-fil
 import { foreignId } from '@wherry/dashboard/page/lessons/format/lesson.ts';
 import { packLink, readLessonLink } from '@wherry/dashboard/page/lessons/format/link.ts';
 import { parseLesson } from '@wherry/dashboard/page/lessons/format/parse-lesson.ts';
+import { fileErrorReason } from '@wherry/command-line';
 import { serve } from '../src/build/serve.ts';
 import { readPlayground } from './playground-files.ts';
 import { startThreadCluster } from './thread-cluster.ts';
@@ -61,7 +62,10 @@ async function verifyAll(sources: readonly string[]): Promise<boolean> {
 async function read(source: string): Promise<string> {
   if (isLink(source)) return readLessonLink(source);
   // The error of `openAsBlob` has no reason.
-  if (!(await stat(source)).isFile()) throw new Error(`${source} is not a file.`);
+  const info = await stat(source).catch((cause: unknown) => {
+    throw new Error(`cannot read ${source}: ${fileErrorReason(cause)}`, { cause });
+  });
+  if (!info.isFile()) throw new Error(`${source} is not a file.`);
   return readLessonFile(await openAsBlob(source));
 }
 

@@ -101,7 +101,7 @@ test('open serves the playground with a link to the lesson, which verify accepts
   const link = /^The playground is at (http:\/\/127\.0\.0\.1:\d+\/#markdown=\S+)$/.exec(line)![1];
   expect(await (await fetch(link)).text()).toContain('<title>Wherry playground</title>');
   child.kill('SIGINT');
-  expect(await once(child, 'close')).toEqual([0, null]);
+  expect(await once(child, 'close')).toEqual([130, null]);
   await expect(fetch(link)).rejects.toThrow('fetch failed');
   expect(await verify({}, link)).toMatchObject({ code: 0 });
 });

@@ -75,8 +75,7 @@ async function runProgram(request: object, io: Io, onLine: (line: string) => voi
   child.stderr.pipe(io.stderr, { end: false });
   createInterface({ input: child.stdout }).on('line', onLine);
   const [code] = await once(child, 'close');
-  const isStoppedServer = 'open' in request && io.signal.aborted;
-  if (code !== 0 && !isStoppedServer) throw new SilentExit(1);
+  if (code !== 0 && !io.signal.aborted) throw new SilentExit(1);
 }
 
 /** Hosts do without the playground, and a clone needs its development dependencies to build it. */

@@ -26,7 +26,9 @@ test.each(pages)('%s: all links have a target', (path) => {
     for (const target of links) {
       if (/^[a-z]+:/.test(target)) continue;
       const [file = '', anchor] = target.split('#');
-      const found = file === '' ? path : normalize(join(dirname(path), file));
+      // Lessons link to sources from the root of the repository.
+      const base = file.startsWith('/') && path.includes('/lessons/content/') ? '.' : dirname(path);
+      const found = file === '' ? path : normalize(join(base, file));
       if (!existsSync(join(root, found))) broken.push(`${line}: ${target}`);
       else if (anchor !== undefined && !anchors.get(found)?.has(anchor))
         broken.push(`${line}: ${target} has no such title`);

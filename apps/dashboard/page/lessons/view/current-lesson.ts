@@ -61,7 +61,10 @@ export function CurrentLesson(props: Props): VNode {
 /** Returns the solution without the commands that the learner has just run from the text. */
 function withoutRepeats({ text, solution }: Step): Content[] {
   const known = commandsOf(text).map((command) => command.text);
-  return solution.filter((part) => typeof part === 'string' || part.type !== 'code' || !known.includes(part.text));
+  const isRepeat = (part: Content): boolean =>
+    typeof part !== 'string' && part.type === 'code' && known.includes(part.text);
+  // The other parts keep their positions, so that a button or a link among them keeps the focus.
+  return solution.map((part) => (isRepeat(part) ? '' : part));
 }
 
 /** Explains where the commands run. */

@@ -82,7 +82,7 @@ export class RequestLog {
     const info = parseRequestInfo(method, url.split('?', 1)[0]!, undefined);
     const err = errorForLog(info, error);
     // An application that does not answer through the proxy is no fault of the apiserver.
-    const isBackendDown = info.subresource === 'proxy' && error instanceof StatusError && error.code === 503;
+    const isBackendDown = info?.subresource === 'proxy' && error instanceof StatusError && error.code === 503;
     const level = isBackendDown ? 'warn' : 'error';
     this.#log[level]({ method: truncate(method, maxName), url: truncate(url, maxText), err }, 'request failed');
   }

@@ -160,6 +160,23 @@ export const clusterSuites: readonly Suite[] = [
     ...inFirefox,
   },
   {
+    name: 'course',
+    level: 'all',
+    minutes: 8,
+    files: 'test/cluster/dashboard/course/keyboard.test.ts',
+    covers: ['apps/{playground,dashboard,standalone}', 'deploy/simulated-images.yaml'],
+    ...inTab,
+  },
+  {
+    name: 'course-real',
+    level: 'soak',
+    minutes: 15,
+    files: 'test/cluster/dashboard/course/real-cluster.test.ts',
+    covers: [],
+    programs: [...inBrowser.programs, 'busybox', 'curl', 'traefik'],
+    isBundled: true,
+  },
+  {
     name: 'site',
     level: 'all',
     minutes: 2,

@@ -1,15 +1,8 @@
 import { scripts } from '@wherry/shell/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { programPath } from '../../harness/programs.ts';
-import { ok } from '../../harness/run.ts';
+import { busyboxImage as image, loadBusyboxImage } from '../../harness/hosts/busybox.ts';
 import { eventually } from '../../harness/wait.ts';
 import { claim, commandsFor, mounts, pod, policy, service, shell, startLearner } from './learner.ts';
-
-const image = 'busybox:1.35';
-const buildImage = `set -e; cd "$(mktemp -d)"; chmod 755 .; mkdir bin etc root; mkdir -m 1777 tmp; cp "$1" bin/busybox
-for name in $(bin/busybox --list | grep -vx busybox); do ln bin/busybox "bin/$name"; done
-printf 'root:x:0:0::/root:/bin/sh\\n' > etc/passwd; printf 'root:x:0:\\n' > etc/group
-tar -c . | docker import - ${image}`;
 
 /** These scripts use the pod and the cluster. */
 const inCluster = [
@@ -64,7 +57,7 @@ const real = commandsFor('/etc/wherry/admin.kubeconfig');
 let simulated: Awaited<ReturnType<typeof startLearner>>;
 
 beforeAll(async () => {
-  await ok('sh', ['-c', buildImage, 'sh', programPath('busybox')]);
+  await loadBusyboxImage();
   simulated = await startLearner({ nodes: 1, lifelike: true });
   for (const user of [real, simulated]) {
     await user.kubectl('create configmap config --from-literal=colour=grün --from-literal=size=3');

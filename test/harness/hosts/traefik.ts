@@ -11,7 +11,7 @@ const build = `tar -ch --transform='s,.*/traefik$,usr/local/bin/traefik,' "$1" /
 docker import --change 'ENTRYPOINT ["/usr/local/bin/traefik"]' --change 'ENV PATH=/bin' - "$2"`;
 
 /** Gives the Docker engine of a host, or the local one, the image of the add-on "ingress", from conda-forge's Traefik. */
-export async function loadTraefikImage(host?: Host): Promise<void> {
+export async function loadTraefikImage(host?: Pick<Host, 'ok'>): Promise<void> {
   const args = ['-ec', build, 'sh', condaProgram('traefik'), image];
   const options = { timeoutMs: 280_000 };
   await (host === undefined ? ok('sh', args, options) : host.ok(['sh', ...args], options));

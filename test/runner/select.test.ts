@@ -7,11 +7,12 @@ import { covering, filesOf, fitting, named, upTo } from './select.ts';
 const names = (list: readonly Suite[]): string[] => list.map(({ name }) => name);
 const always = ['check', 'fast', 'integration'];
 
-test('every test file is in a suite, and only the comparisons with upstream wait for the soak', () => {
+test('every test file is in a suite, and only the comparisons with upstream and the course on real nodes wait for the soak', () => {
   const files = globSync('{{apps,packages}/*/{src,page},docs,examples,test}/**/*.test.ts', { cwd });
   const outside = (level: Suite['level']) => [...new Set(files).difference(new Set(upTo(level).flatMap(filesOf)))];
   expect([outside('all').toSorted(), outside('soak')]).toEqual([
     [
+      'test/cluster/dashboard/course/real-cluster.test.ts',
       'test/cluster/rehearse/upstream/apply.test.ts',
       'test/cluster/rehearse/upstream/migration.test.ts',
       'test/cluster/rehearse/upstream/nodes.test.ts',

@@ -86,7 +86,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'lesson-command',
     level: 'all',
-    minutes: 4,
+    minutes: 6,
     files: 'test/cluster/play/lesson-command.test.ts',
     covers: ['apps/{playground,standalone}', 'apps/dashboard/page/lessons', 'docs/lessons.md'],
     withoutRoot: true,
@@ -162,7 +162,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'course',
     level: 'all',
-    minutes: 8,
+    minutes: 6,
     files: 'test/cluster/dashboard/course/keyboard.test.ts',
     covers: ['apps/{playground,dashboard,standalone}', 'deploy/simulated-images.yaml'],
     ...inTab,

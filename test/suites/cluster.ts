@@ -86,7 +86,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'lesson-command',
     level: 'all',
-    minutes: 4,
+    minutes: 6,
     files: 'test/cluster/play/lesson-command.test.ts',
     covers: ['apps/{playground,standalone}', 'apps/dashboard/page/lessons', 'docs/lessons.md'],
     withoutRoot: true,
@@ -158,6 +158,23 @@ export const clusterSuites: readonly Suite[] = [
     files: 'test/cluster/dashboard/playground/!(basics).test.ts',
     covers: [],
     ...inFirefox,
+  },
+  {
+    name: 'course',
+    level: 'all',
+    minutes: 6,
+    files: 'test/cluster/dashboard/course/keyboard.test.ts',
+    covers: ['apps/{playground,dashboard,standalone}', 'deploy/simulated-images.yaml'],
+    ...inTab,
+  },
+  {
+    name: 'course-real',
+    level: 'soak',
+    minutes: 15,
+    files: 'test/cluster/dashboard/course/real-cluster.test.ts',
+    covers: [],
+    programs: [...inBrowser.programs, 'busybox', 'curl', 'traefik'],
+    isBundled: true,
   },
   {
     name: 'site',

@@ -2,6 +2,7 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -64,7 +65,7 @@ test('each mistake of a lesson is reported with its line', async () => {
       'Line 53: the check of "Add a Service" fails after its solution: the response is',
     ],
     ['# More pods', `# More pods\n${'a'.repeat(10 << 20)}`, 'A lesson has at most 128 KiB'],
-  ];
+  ] as const;
   const files = changes.map(([right, wrong], index) => [`${index}.md`, exampleLesson.replace(right, () => wrong)]);
   const { code, stdout } = await verify(Object.fromEntries(files), 'absent.md');
   const reports = stdout.split(/^\w+\.md\n/m).slice(1);
@@ -78,7 +79,7 @@ test('the commands of a lesson reach no file and no port of the machine', async 
   const server = createServer((_, response) => response.end()).on('connection', () => connections++);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
-  const address = `http://127.0.0.1:${server.address().port}`;
+  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   writeFileSync(join(folder, 'private'), 'secret');
   const refused = [
     `cat ${folder}/private`,
@@ -98,7 +99,7 @@ test('open serves the playground with a link to the lesson, which verify accepts
   const child = spawn(wherry, ['lesson', 'open', 'open.md', '--port=0', '--no-browser'], { cwd: folder });
   onTestFinished(() => void child.kill());
   const [line] = await once(createInterface({ input: child.stdout }), 'line');
-  const link = /^The playground is at (http:\/\/127\.0\.0\.1:\d+\/#markdown=\S+)$/.exec(line)![1];
+  const link = /^The playground is at (http:\/\/127\.0\.0\.1:\d+\/#markdown=\S+)$/.exec(line)![1]!;
   expect(await (await fetch(link)).text()).toContain('<title>Wherry playground</title>');
   child.kill('SIGINT');
   expect(await once(child, 'close')).toEqual([130, null]);

@@ -88,7 +88,9 @@ function readVerbatim(token: Token): Prose {
 function readProse(kind: Prose['kind'], opening: Token, inlines: readonly Token[]): Prose {
   const texts = inlines.map(({ content }) => content);
   const spans = inlines.flatMap(({ children }) => children ?? []);
-  const links = spans.flatMap((span) => span.attrGet('href') ?? span.attrGet('src') ?? []).map(decodeURI);
+  const links = spans
+    .flatMap((span) => span.attrGet('href') ?? span.attrGet('src') ?? [])
+    .map((target) => decodeURI(String(target)));
   return { ...sourceOf(opening), kind, text: texts.join(' | '), links, ...(kind === 'row' && { cells: texts }) };
 }
 

@@ -60,7 +60,7 @@ test('a bad lesson has a message with its line or limit, and leaves a working pa
     [exampleLesson + 'a'.repeat(10 << 20), 'A lesson has at most 128 KiB'],
     [exampleLesson.replace(exampleExpression, 'get('), 'Line 35: the expression is invalid'],
     [exampleLesson.replace('name: shop', 'name: SHOP'), 'Line 8: the object was not created'],
-  ]) {
+  ] as const) {
     await openLessonFile(view, text);
     await view.getByRole('alert').getByText(message).waitFor();
   }

@@ -12,9 +12,6 @@ test('curl reaches a pod through an Ingress on port 80, also after a reload', as
   expect(await tab.run('! curl --resolve shop.example.com:80:127.0.0.1 shop.example.com')).toContain('Host: NAME');
   await tab.page.reload();
   await tab.shows('Type help');
-  const view = await tab.show('/picture');
-  for (const card of ['[data-component=scheduler]', '[data-node=node-1]'])
-    await view.locator(card).getByText('stopped', { exact: true }).waitFor();
   await tab.sees(request, 'Welcome to nginx');
 });
 

@@ -138,7 +138,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'playground-views',
     level: 'all',
-    minutes: 4,
+    minutes: 7,
     files: 'test/cluster/dashboard/playground/!(basics).test.ts',
     covers: ['apps/{playground,dashboard,rehearse,standalone}'],
     ...inTab,

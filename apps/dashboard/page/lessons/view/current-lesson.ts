@@ -45,6 +45,7 @@ export function CurrentLesson(props: Props): VNode {
       <small class="muted">${[topic, position].filter(Boolean).join(' · ')}</small>
     </div>
     <div key=${index} class="lesson-text" ref=${box} role="region" aria-label="Text of the lesson" tabindex="0">
+      ${lesson.id === foreignId && !host.terminal && html`<${ForeignWarning} />`}
       ${index === 0 && text(introduction)}
       ${index === 0 && html`<${Place} lesson=${lesson} namespace=${namespace} />`}
       ${steps.length > 1 && html`<h3>${step.title}</h3>`}
@@ -80,12 +81,12 @@ function Place({ lesson, namespace }: Running): VNode {
       !namesNamespace &&
       html`<p class="muted">Select it in your terminal, and select your own namespace again after the lesson:</p>
       <${Command} text=${selection} canCopy />`
-    }
-    ${
-      lesson.id === foreignId &&
-      html`<p class="notice notice-warning"><span>This lesson is not from Wherry, and your own terminal could harm your
-        computer with its commands. To run them in a simulated shell, use <code>wherry lesson open FILE</code>.</span></p>`
     }`;
+}
+
+function ForeignWarning(): VNode {
+  return html`<p class="notice notice-warning"><span>This lesson is not from Wherry, and its commands could harm your computer
+    in your own terminal. To run them in a simulated shell, use <code>wherry lesson open FILE</code>.</span></p>`;
 }
 
 function Buttons({ lesson: { steps }, progress, onEnd, onNext }: Props & { readonly progress: Progress }): VNode {

@@ -99,6 +99,8 @@ test.for([
   ['name: shop', 'name: shop\nreplica: 2', 'Line 11: the field "replica" is unknown'],
   ['kind: Secret', 'kinds: Secret', 'Line 12: an object needs apiVersion, kind'],
   ['```yaml', '```sh', 'Line 8: a set-up has only objects'],
+  ['# Title', '#\u00a0Title', 'Line 5: replace the no-break space'],
+  ['echo $', 'echo\u00a0$', 'Line 25: a command must have no tab and no invisible character'],
   ['### Hint 2', '### Tip', 'Line 20: a step has only'],
   ['### Solution', '### Hint', 'Line 16: a step needs "### Solution"'],
   ['### Check', '### Hint', 'Line 16: a step needs "### Check"'],

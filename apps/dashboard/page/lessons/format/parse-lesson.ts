@@ -18,6 +18,7 @@ const appFields = ['kind', 'name', 'replicas', 'script', 'pod', 'container', 'si
 export function parseLesson(id: string, file: string): Lesson {
   checkSize(new Blob([file]).size);
   const text = file.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
+  checkHeadingMarks(text);
   const [frontMatter = '', yaml = ''] = /^---[ \t]*\n([^]*?)^---[ \t]*$/my.exec(text) ?? [];
   // Empty lines in place of the front matter keep the numbers of the other lines.
   const [before, head, ...sections] = readSections(
@@ -55,9 +56,16 @@ function groupChapters(sections: readonly Section[]): Chapter[] {
   return chapters;
 }
 
+/** Text from a web page or a word processor can have no-break spaces. */
+function checkHeadingMarks(text: string): void {
+  const offset = text.search(/^#+\u00a0/m);
+  if (offset >= 0)
+    throw new LessonError(1 + countLineEnds(text, offset), 'replace the no-break space after "#" with a space.');
+}
+
 function checkCommands(content: readonly Content[]): void {
   for (const { text, line } of commandsOf(content)) {
-    const offset = text.split('\n').findIndex((one) => !isTypable(one));
+    const offset = text.split('\n').findIndex((one) => !isTypable(one) || one.includes('\u00a0'));
     if (offset >= 0) throw new LessonError(line + offset, 'a command must have no tab and no invisible character.');
   }
 }

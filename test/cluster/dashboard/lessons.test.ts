@@ -53,7 +53,8 @@ test('an exercise goes on after a visit to other views, and leaves nothing behin
 });
 
 test('a lesson opens from a file and from a link, and its commands have a warning and no buttons', async () => {
-  const { page, shell } = play;
+  await using lifelike = await startPlay('--lifelike');
+  const { page, shell, errors } = lifelike;
   await show(page, '/lessons');
   await openLessonFile(page, exampleLesson);
   await page.getByText('This lesson is not from Wherry').waitFor();
@@ -77,7 +78,21 @@ test('a lesson opens from a file and from a link, and its commands have a warnin
   await page.getByText('Step 1 of 2').waitFor();
   await page.getByRole('button', { name: 'Clean up' }).click();
   await link.waitFor();
-  expect(play.errors.splice(0)).toEqual([]);
+  expect(errors).toEqual([]);
+});
+
+test('a request to a program that is not simulated reports that', async () => {
+  const { page, shell } = play;
+  await show(page, '/lessons');
+  await openLessonFile(page, exampleLesson);
+  const selection = await page.locator('.lesson-command code').first().textContent();
+  const namespace = /--namespace=\S+/.exec(selection!)![0];
+  await shell(`kubectl ${namespace} scale deployment shop --replicas=3`);
+  await shell(`kubectl ${namespace} expose deployment shop --port=80 --target-port=8080`);
+  await page.getByRole('button', { name: 'Next step' }).click();
+  await page.getByRole('status').getByText('Wherry does not simulate').waitFor();
+  await page.getByRole('button', { name: 'Clean up' }).click();
+  await page.getByLabel('Link', { exact: true }).waitFor();
 });
 
 test('the tour runs on a cluster that has only control planes, as after wherry init', async () => {

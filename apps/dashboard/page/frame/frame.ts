@@ -67,10 +67,18 @@ function CurrentView(): VNode {
     if (found === undefined) return;
     setTitle(found.route.title);
     host.onView?.(found.route.path);
+    // The module of a view that the user has left can arrive after that of the next one.
+    let isCurrent = true;
+    const show = (result: { view: View } | { error: Error }): void => {
+      if (isCurrent) setLoaded({ path: found.route.path, ...result });
+    };
     found.route.load().then(
-      (view) => setLoaded({ path: found.route.path, view }),
-      (error: Error) => setLoaded({ path: found.route.path, error }),
+      (view) => show({ view }),
+      (error: Error) => show({ error }),
     );
+    return () => {
+      isCurrent = false;
+    };
   }, [pattern, attempt]);
   useEffect(() => {
     if (loaded !== undefined) preload();

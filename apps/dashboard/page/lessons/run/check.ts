@@ -65,7 +65,9 @@ async function sendRequest({ url, contains }: RequestCheck, namespace: string): 
       if (text.length > maxResponseLength) break;
     }
   } catch (error) {
-    if (!(error instanceof StatusError) || error.reason === 'Forbidden') throw error;
+    if (!(error instanceof StatusError)) throw error;
+    // The learner cannot repair a missing permission, or a pod whose program is not simulated.
+    if (error.reason === 'Forbidden' || /\bsimulated?\b/.test(error.message)) throw error;
     return `the request has failed: ${error.message.slice(0, 200)}`;
   }
   if (signal.aborted) return 'the request got no answer';

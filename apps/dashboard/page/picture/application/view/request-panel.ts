@@ -23,9 +23,12 @@ export function RequestPanel({ picture, shown, recent, steps, isKept, onKeep }: 
     const { group, connection, count } = request;
     const isPressed = isKept && group === shown?.group;
     const hasFailed = wayOf(connection).at(-1)?.isFailure;
+    const dot = hasFailed
+      ? { class: 'dot refused', label: 'Failed:' }
+      : { class: 'dot connected', label: 'Connected:' };
     return html`<button key=${group} aria-pressed=${isPressed} title="Keep this request in the picture"
       onClick=${() => onKeep(isPressed ? undefined : request)}>
-      <i class=${hasFailed ? 'dot refused' : 'dot connected'} role="img" aria-label=${hasFailed ? 'Failed:' : 'Connected:'}></i>
+      <i class=${dot.class} role="img" aria-label=${dot.label}></i>
       <span>${titleOf(connection)}</span>${count > 1 && html`<small>${count} ×</small>`}
     </button>`;
   };

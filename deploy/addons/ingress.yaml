@@ -136,6 +136,10 @@ spec:
             httpGet: { path: /ping, port: ping }
             periodSeconds: 2
             timeoutSeconds: 5
+          lifecycle:
+            preStop:
+              # Traefik closes its ports at SIGTERM, so kube-proxy must first remove the pod from the Service on all nodes.
+              sleep: { seconds: 5 }
           resources:
             requests: { cpu: 100m, memory: 60Mi }
           securityContext:

@@ -115,3 +115,8 @@ test('the same Traefik orders the certificates and serves them', () => {
   const images = JSON.stringify(manifests.map(readManifest)).match(/docker\.io\/traefik:[^"]+/g);
   expect(images).toEqual([images?.[0], images?.[0]]);
 });
+
+test('a deleted pod of Traefik keeps serving while kube-proxy removes it from the Service', () => {
+  const { spec } = find(readManifest(byName('ingress')), 'Deployment') as Deployment;
+  expect(spec.template.spec.containers[0]!.lifecycle?.preStop?.sleep?.seconds).toBeGreaterThan(0);
+});

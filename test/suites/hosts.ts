@@ -234,6 +234,19 @@ const stories: readonly Suite[] = [
     covers: [...overSsh, 'apps/wherry/src/life-cycle/upgrade'],
     programs: [...ssh, `released-${lastRelease}`],
   },
+  {
+    name: 'ssh-upgrade-under-load',
+    level: 'all',
+    minutes: 7,
+    files: 'test/hosts/ssh/upgrade-under-load.test.ts',
+    covers: [
+      ...overSsh,
+      'apps/wherry/src/{life-cycle/upgrade,life-cycle/backups,add-ons}',
+      'deploy/addons/ingress*.yaml',
+    ],
+    env: { WHERRY_RELEASED: '9999c740' },
+    programs: [...ssh, 'released-9999c740', 'traefik', 'pebble', 'bind', 'getfattr:attr'],
+  },
   ...Object.entries({ faults: 13, 'bad-days': 11, 'planned-work': 10 }).map(
     ([name, minutes]): Suite => ({
       name: `notifications-${name}`,

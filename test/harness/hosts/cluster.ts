@@ -23,11 +23,11 @@ export class Cluster implements AsyncDisposable {
   readonly #config: ClientConfig;
   readonly #agents = new Map<Host, Promise<Agent>>();
 
-  constructor(hosts: Hosts, controlPlanes: number) {
+  constructor(hosts: Hosts, controlPlanes: number, kubeconfig: string = hosts.all[0]!.adminKubeconfig) {
     this.hosts = hosts;
     this.controlPlanes = hosts.all.slice(0, controlPlanes);
     this.workers = hosts.all.slice(controlPlanes);
-    this.#config = loadKubeconfig({ path: this.first.adminKubeconfig }).config;
+    this.#config = loadKubeconfig({ path: kubeconfig }).config;
     this.client = new RestClient(this.configFrom(0));
   }
 

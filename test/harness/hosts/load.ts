@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { StatusError } from '@wherry/apimachinery';
 import { configMaps } from '@wherry/api';
 import { ConnectionError, RestClient, type ClientConfig } from '@wherry/client';
+import { type Site, visitSite } from '../network/acme.ts';
 import type { Peer } from './peers.ts';
 
 const pauseMs = 25;
@@ -10,12 +11,12 @@ const giveUpMs = 60_000;
 const namespace = 'default';
 
 /** Sends requests until it is stopped. */
-abstract class Load implements AsyncDisposable {
+export abstract class Load implements AsyncDisposable {
   readonly #stop = new AbortController();
   #running: Promise<void> | undefined;
   /** The times of the successful responses. */
   readonly answeredMs: number[] = [];
-  /** Errors that a retry cannot fix, or that remain after all retries. */
+  /** Errors that a retry cannot fix, or that remain after all retries. Each begins with its time. */
   readonly failures: string[] = [];
   protected readonly pauseMs: number = pauseMs;
 
@@ -59,14 +60,17 @@ abstract class Load implements AsyncDisposable {
 export class WriteLoad extends Load {
   readonly #client: RestClient;
   readonly #name: string;
+  readonly #objectCount: number;
   /** The last acknowledged value of each object. */
   readonly acknowledged = new Map<string, string>();
   retries = 0;
 
-  constructor(config: ClientConfig, name: string) {
+  /** With an `objectCount` of `Infinity`, each write creates an object, so a later write cannot hide its loss. */
+  constructor(config: ClientConfig, name: string, { objectCount = 20 } = {}) {
     super();
     this.#client = new RestClient(config);
     this.#name = name;
+    this.#objectCount = objectCount;
   }
 
   /** Returns the objects whose stored value is not the last acknowledged one. */
@@ -82,7 +86,7 @@ export class WriteLoad extends Load {
   }
 
   protected async once(turn: number): Promise<void> {
-    const name = `${this.#name}-${turn % 20}`;
+    const name = `${this.#name}-${turn % this.#objectCount}`;
     const value = String(turn);
     const deadline = performance.now() + giveUpMs;
     for (;;) {
@@ -125,6 +129,23 @@ export class HttpLoad extends Load {
   protected async once(): Promise<void> {
     const answer = await this.#peer.http(this.#url, this.#timeoutMs);
     if (!answer.startsWith('200 ')) throw new Error(`${this.#url}: ${answer}`);
+  }
+}
+
+/** Sends HTTPS requests, each over a new connection and without retries. */
+export class HttpsLoad extends Load {
+  protected override readonly pauseMs = 100;
+  readonly #site: Site;
+  /** The serial numbers of the certificates that the site has served. */
+  readonly serials = new Set<string>();
+
+  constructor(site: Site) {
+    super();
+    this.#site = site;
+  }
+
+  protected async once(): Promise<void> {
+    this.serials.add(await visitSite(this.#site));
   }
 }
 

@@ -1,10 +1,10 @@
 import { appendFileSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { checkoutRoot, kubectl, programPath, wherry } from '../programs.ts';
+import { checkoutRoot, kubectl, programPath } from '../programs.ts';
 import { ok, type Result, run } from '../run.ts';
 import { eventually } from '../wait.ts';
-import type { Host } from './host.ts';
+import { type Host, type Installation, thisCheckout } from './host.ts';
 import type { Hosts } from './hosts.ts';
 
 const timeoutMs = 900_000;
@@ -29,6 +29,8 @@ interface Description {
 export class Owner {
   readonly #hosts: Hosts;
   #hasPassword = false;
+  /** The version of Wherry on the owner's machine. */
+  installation: Installation = thisCheckout;
 
   constructor(hosts: Hosts) {
     this.#hosts = hosts;
@@ -111,7 +113,8 @@ export class Owner {
 
   async #run(verb: string, args: string[]): Promise<Result> {
     const all = [...this.argsOf(verb), ...args, `--sudo-password-stdin=${this.#hasPassword}`];
-    const result = await run(wherry, all, { timeoutMs, input: `${sudoPassword}\n` });
+    const { wherry, env } = this.installation;
+    const result = await run(wherry, all, { timeoutMs, env, input: `${sudoPassword}\n` });
     appendFileSync(this.file('apply.log'), result.stdout + result.stderr);
     return result;
   }
@@ -125,7 +128,7 @@ export class Owner {
 
   /** Runs a stock kubectl with the kubeconfig that `apply` has written. */
   kubectl(args: string[], input = ''): Promise<string> {
-    return ok(kubectl, [...args, `--kubeconfig=${this.file('admin.kubeconfig')}`], { input });
+    return ok(kubectl, [`--kubeconfig=${this.file('admin.kubeconfig')}`, ...args], { input });
   }
 
   ssh(name: string, command: string): Promise<string> {

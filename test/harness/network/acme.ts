@@ -1,7 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { Resolver } from 'node:dns/promises';
-import { globSync, mkdirSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { get } from 'node:https';
 import { join } from 'node:path';
+import type { TLSSocket } from 'node:tls';
 import { createCa, issue } from '@wherry/pki';
 import { Daemon } from '../daemon.ts';
 import { programPath } from '../programs.ts';
@@ -105,4 +109,24 @@ export async function startAuthority(
     countOrders: () => daemon.log().match(/Added order /g)?.length ?? 0,
     [Symbol.asyncDispose]: () => daemon.kill(),
   };
+}
+
+export interface Site {
+  /** A name in the zone example.com, such as `www`. */
+  readonly name: string;
+  readonly address: string;
+  /** The only root that the client trusts. */
+  readonly rootFile: string;
+}
+
+/** Requests a site as a browser does, and returns the serial number of its certificate. */
+export async function visitSite({ name, address, rootFile }: Site): Promise<string> {
+  const headers = { host: `${name}.example.com` };
+  const signal = AbortSignal.timeout(20_000);
+  const request = get({ host: address, headers, ca: readFileSync(rootFile), agent: false, signal });
+  const [response] = (await once(request, 'response')) as [IncomingMessage];
+  const { serialNumber } = (response.socket as TLSSocket).getPeerCertificate();
+  const { statusCode } = response.resume();
+  if (statusCode !== 200) throw new Error(`${headers.host} at ${address}: status ${statusCode}`);
+  return serialNumber;
 }

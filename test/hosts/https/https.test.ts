@@ -1,17 +1,12 @@
 // These tests run in order, and each starts from the state that the earlier ones leave. Run the whole file, without -t.
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
-import type { IncomingMessage } from 'node:http';
-import { get } from 'node:https';
-import type { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, loadPeerImage, makeCluster } from '../../harness/hosts/cluster.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { peerImage } from '../../harness/hosts/peers.ts';
 import { loadTraefikImage } from '../../harness/hosts/traefik.ts';
-import { type Authority, DnsServer, startAuthority } from '../../harness/network/acme.ts';
+import { type Authority, DnsServer, startAuthority, visitSite } from '../../harness/network/acme.ts';
 import { ok } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
 
@@ -45,15 +40,8 @@ function setCredentials(stringData: Record<string, string>): Promise<string> {
   return system('apply --server-side -f -', JSON.stringify(secret));
 }
 
-/** Requests a site as a browser does, and returns the serial number of its certificate. */
-async function visit(name: string, { rootFile } = authority, { address } = plane): Promise<string> {
-  const headers = { host: `${name}.example.com` };
-  const signal = AbortSignal.timeout(20_000);
-  const request = get({ host: address, headers, ca: readFileSync(rootFile), agent: false, signal });
-  const [response] = (await once(request, 'response')) as [IncomingMessage];
-  const { serialNumber } = (response.socket as TLSSocket).getPeerCertificate();
-  expect(response.resume().statusCode).toBe(200);
-  return serialNumber;
+function visit(name: string, { rootFile } = authority, { address } = plane): Promise<string> {
+  return visitSite({ name, address, rootFile });
 }
 
 async function publishedHosts(): Promise<Host[]> {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Host } from '../../harness/hosts/host.ts';
 import { isSoak } from '../../harness/soak.ts';
 import { sharedCluster } from './shared-cluster.ts';
-import { Writer } from './writer.ts';
+import { Writer } from '../../harness/hosts/writer.ts';
 
 const patience = { timeoutMs: 1_200_000 };
 /** Only the full size shows memory that grows with the number of files. */

@@ -8,7 +8,7 @@ import { eventually } from '../../harness/wait.ts';
 import { runUntil } from './gate.ts';
 import { printed } from './printed.ts';
 import { sharedCluster } from './shared-cluster.ts';
-import { Writer } from './writer.ts';
+import { Writer } from '../../harness/hosts/writer.ts';
 
 let cluster: Cluster;
 let plane: Host;

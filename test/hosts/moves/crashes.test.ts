@@ -8,7 +8,7 @@ import { startHosts } from '../../harness/hosts/hosts.ts';
 import { isSoak } from '../../harness/soak.ts';
 import { eventually } from '../../harness/wait.ts';
 import { points, runUntil } from './gate.ts';
-import { Writer } from './writer.ts';
+import { Writer } from '../../harness/hosts/writer.ts';
 
 type Run = Awaited<ReturnType<typeof runUntil>>;
 

@@ -7,7 +7,7 @@ import type { Hosts } from '../../harness/hosts/hosts.ts';
 import { makeClusterWithOwnDisks } from '../../harness/hosts/own-disks.ts';
 import { cutPower, type Loss, removeHosts, startHostsOnLoopDisks } from '../../harness/hosts/power-cuts.ts';
 import { runUntil } from './gate.ts';
-import { Writer } from './writer.ts';
+import { Writer } from '../../harness/hosts/writer.ts';
 
 const points = ['last-copy', 'activation', 'new-object'] as const;
 let hosts: Hosts;

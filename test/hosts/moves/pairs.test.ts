@@ -6,7 +6,7 @@ import { startHosts } from '../../harness/hosts/hosts.ts';
 import { makeClusterWithOwnDisks } from '../../harness/hosts/own-disks.ts';
 import { eventually } from '../../harness/wait.ts';
 import { printed } from './printed.ts';
-import { Writer } from './writer.ts';
+import { Writer } from '../../harness/hosts/writer.ts';
 
 let cluster: Cluster;
 let plane: Host;

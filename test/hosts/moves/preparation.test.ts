@@ -11,7 +11,7 @@ import { ok } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
 import { runUntil } from './gate.ts';
 import { printed } from './printed.ts';
-import { Writer } from './writer.ts';
+import { Writer } from '../../harness/hosts/writer.ts';
 
 let cluster: Cluster;
 let plane: Host;

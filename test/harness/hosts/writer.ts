@@ -1,9 +1,9 @@
 import { deployments, persistentVolumeClaims, persistentVolumes, type Pod } from '@wherry/api';
 import { expect } from 'vitest';
-import type { Cluster } from '../../harness/hosts/cluster.ts';
-import type { Host } from '../../harness/hosts/host.ts';
-import { peerImage } from '../../harness/hosts/peers.ts';
-import { eventually } from '../../harness/wait.ts';
+import type { Cluster } from './cluster.ts';
+import type { Host } from './host.ts';
+import { peerImage } from './peers.ts';
+import { eventually } from '../wait.ts';
 
 const namespace = 'default';
 const write = `note() { echo "$NODE $1" >> /data/log; }

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { accessControl } from './apiserver/access-control.ts';
 import { apiserverLoad } from './apiserver/apiserver-load.ts';
+import { applies } from './apiserver/applies.ts';
 import { auditLog } from './apiserver/audit-log.ts';
 import { customResources } from './apiserver/custom-resources.ts';
 import { objectMemory } from './apiserver/object-memory.ts';
@@ -16,7 +17,6 @@ import { serverSideApply } from './apiserver/server-side-apply.ts';
 import { trace } from './apiserver/trace.ts';
 import { tracing } from './apiserver/tracing.ts';
 import { atRest } from './at-rest/at-rest.ts';
-import { definitionsAtRest } from './at-rest/definitions.ts';
 import { idleHour } from './at-rest/idle-hour.ts';
 import { apiAddress } from './cluster/api-address.ts';
 import { compose } from './cluster/compose.ts';
@@ -50,6 +50,8 @@ import { proxySync } from './node/proxy-sync.ts';
 import type { Part } from './report.ts';
 import { etcdComparison } from './store/etcd-comparison.ts';
 import { failover } from './store/failover.ts';
+import { usedCluster } from './used-cluster/used-cluster.ts';
+import { usedHost } from './used-cluster/used-host.ts';
 
 /**
  * `npm run bench -- [--write] [part...]` measures and prints Markdown. With --write, it also updates the tables that
@@ -58,6 +60,7 @@ import { failover } from './store/failover.ts';
 const parts: Record<string, Part> = {
   readiness,
   'apiserver-load': apiserverLoad,
+  applies,
   'pod-creates': podCreates,
   'access-control': accessControl,
   'audit-log': auditLog,
@@ -77,7 +80,8 @@ const parts: Record<string, Part> = {
   'proxy-nftables': proxyNftables,
   'at-rest': atRest,
   'idle-hour': idleHour,
-  'definitions-at-rest': definitionsAtRest,
+  'used-cluster': usedCluster,
+  'used-host': usedHost,
   'node-at-rest': nodeAtRest,
   memory,
   'add-on-memory': addOnMemory,
@@ -113,6 +117,7 @@ const inSandbox = [
   'pod-network',
   'at-rest',
   'idle-hour',
+  'used-host',
   'node-at-rest',
   'memory',
   'up',

@@ -19,6 +19,7 @@ export const percent: Format = (share) => `${(share * 100).toFixed(1)} %`;
 /** A ratio has two digits, because a third one would differ between any two runs. */
 export const ratio: Format = (value) =>
   value.toLocaleString('en-US', { minimumSignificantDigits: 2, maximumSignificantDigits: 2 });
+export const gigabytesInADay: Format = (bytesPerSecond) => `${ratio((bytesPerSecond * 86_400) / 1e9)} GB`;
 
 export function duration(ms: number): string {
   if (ms >= 1_000) return `${(ms / 1_000).toFixed(1)} s`;
@@ -55,10 +56,13 @@ export function median(samples: readonly number[]): number {
 export const turns = Number(process.env['BENCH_TURNS'] ?? 3);
 
 /** Measures the contenders in turns, because the speed of a machine changes. Returns the samples of each. */
-export async function inTurns<T>(contenders: readonly T[], measure: (one: T) => Promise<number>): Promise<number[][]> {
+export async function inTurns<T>(
+  contenders: readonly T[],
+  measure: (one: T, turn: number) => Promise<number>,
+): Promise<number[][]> {
   const samples = contenders.map((): number[] => []);
   for (let turn = 0; turn < turns; turn++)
-    for (const [index, one] of contenders.entries()) samples[index]!.push(await measure(one));
+    for (const [index, one] of contenders.entries()) samples[index]!.push(await measure(one, turn));
   return samples;
 }
 

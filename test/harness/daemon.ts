@@ -5,17 +5,25 @@ import { join } from 'node:path';
 import { daemonEnvironment } from '../../apps/wherry/src/host/processes/processes.ts';
 import { checkoutRoot, mainFileOf } from './programs.ts';
 
-/** Returns one of Wherry's daemons, optionally of another `checkout`. It has the environment of this version's hosts. */
+/**
+ * Returns one of Wherry's daemons. It has the environment of this version's hosts.
+ * @param installation another checkout, or a bundle with Node beside its launcher
+ */
 export function wherryDaemon(
   logFile: string,
   [app, ...flags]: readonly [string, ...string[]],
-  checkout?: string,
+  installation?: string,
   env: NodeJS.ProcessEnv = {},
 ): Daemon {
-  const commandOf = (mainFile: string): string[] => [process.execPath, mainFile, ...flags];
-  const sourceIn = (root: string): string => join(root, `apps/${app}/src/main.ts`);
-  const command = commandOf(checkout === undefined ? mainFileOf(app) : sourceIn(checkout));
-  return new Daemon(logFile, command, { ...daemonEnvironment(commandOf(sourceIn(checkoutRoot))), ...env });
+  const hostEnvironment = daemonEnvironment([...programIn(checkoutRoot, app), ...flags]);
+  return new Daemon(logFile, [...programIn(installation, app), ...flags], { ...hostEnvironment, ...env });
+}
+
+function programIn(installation: string | undefined, app: string): string[] {
+  if (installation === undefined) return [process.execPath, mainFileOf(app)];
+  const bundled = join(installation, `lib/${app}.mjs`);
+  if (existsSync(bundled)) return [join(installation, 'bin/node'), bundled];
+  return [process.execPath, join(installation, `apps/${app}/src/main.ts`)];
 }
 
 /** A program that tests can kill and start again. It ends with the process of the tests. */

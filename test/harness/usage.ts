@@ -18,6 +18,11 @@ export async function proportionalBytes(pid: number): Promise<number> {
   return Number(/^Pss:\s+(\d+) kB/m.exec(await readFile(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1]) * 1024;
 }
 
+/** Returns the bytes that a process has sent to disks since its start, in whole pages. */
+export async function writtenBytes(pid: number): Promise<number> {
+  return Number(/^write_bytes: (\d+)/m.exec(await readFile(`/proc/${pid}/io`, 'utf8'))?.[1]);
+}
+
 /** Returns the sum of a measure for several processes. */
 export async function total(pids: readonly number[], measure: (pid: number) => Promise<number>): Promise<number> {
   return (await Promise.all(pids.map(measure))).reduce((sum, one) => sum + one, 0);

@@ -1,6 +1,6 @@
-import { writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ApiserverProcess, type Identity } from '../../harness/control-plane/apiserver-process.ts';
+import type { Identity } from '../../harness/control-plane/apiserver-process.ts';
 import {
   BenchClient,
   benchPod,
@@ -8,9 +8,10 @@ import {
   each,
   prepareNamespace,
 } from '../../harness/control-plane/bench-client.ts';
+import { columnsOf, compareContenders, installContenders } from '../contenders.ts';
 import { HttpLoad, type Load } from '../load/http-load.ts';
-import { compareTurns, inTurns, median, type Row, type Table } from '../report.ts';
-import { UpstreamProcess } from '../../harness/control-plane/upstream-process.ts';
+import { inTurns, median, type Row, type Table } from '../report.ts';
+import { startApiservers } from './start-apiservers.ts';
 
 const token = 'bench-token';
 const runSeconds = 4;
@@ -24,23 +25,18 @@ const clientShapes = [
   ['64 clients', 64, 1],
 ] as const;
 
-/**
- * Measures requests to the apiserver and, if it is available, to upstream's. Both are measured in turn several times,
- * and the median counts.
- */
+/** Measures requests to each apiserver, in several turns. The median counts. */
 export async function apiserverLoad(): Promise<Table> {
-  await using ours = await ApiserverProcess.prepare();
-  const tokens = join(ours.folder, 'tokens.csv');
+  await using parts = new AsyncDisposableStack();
+  const { path: folder } = parts.use(await mkdtempDisposable('/var/tmp/wherry-bench-'));
+  const tokens = join(folder, 'tokens.csv');
   await writeFile(tokens, `${token},admin,admin,"system:masters"\n`, { mode: 0o600 });
-  const flags = [`--token-auth-file=${tokens}`];
-  await ours.start({}, flags);
-  await using upstream = await UpstreamProcess.startIfNamed(ours, flags);
-  const servers = [ours.identity, ...(upstream ? [upstream.identity] : [])];
-  const names = await fill(ours.identity);
-  if (upstream) await fill(upstream.identity);
-  const load = await HttpLoad.prepare(ours.folder, token, names);
+  const contenders = await installContenders(parts);
+  const servers = await startApiservers(contenders, [`--token-auth-file=${tokens}`], parts);
+  const [names] = await Promise.all(servers.map(fill));
+  const load = await HttpLoad.prepare(folder, token, names!);
   const compareRates = async (requests: Load): Promise<Row> =>
-    compareTurns('/s', await inTurns(servers, async ({ port }) => (await load.run(port, requests)) / runSeconds));
+    compareContenders('/s', await inTurns(servers, async ({ port }) => (await load.run(port, requests)) / runSeconds));
   const rows: Row[] = [];
   for (const [verb, name] of [
     ['get', 'Gets'],
@@ -61,12 +57,12 @@ export async function apiserverLoad(): Promise<Table> {
       using client = new BenchClient(identity, 128);
       return median(await measure(client));
     });
-    rows.push([name, ...compareTurns('ms', times)]);
+    rows.push([name, ...compareContenders('ms', times)]);
   }
   // The new pods come last, because they make the store large.
   const podCreates = { verb: 'create pod', connections: 64, streams: 1, seconds: runSeconds } as const;
   rows.push(['Creates of pods, 64 clients', ...(await compareRates(podCreates))]);
-  return { header: ['Requests', 'Wherry', 'upstream', 'ratio'], rows };
+  return { header: ['Requests', ...columnsOf(contenders)], rows };
 }
 
 /** Creates the objects that are read. Returns the names of the ConfigMaps. */

@@ -6,9 +6,9 @@ import {
   type ControlPlaneOptions,
   startControlPlane,
 } from '../../harness/control-plane/control-plane.ts';
-import { releasedVersion } from '../../harness/released.ts';
 import { eventually } from '../../harness/wait.ts';
-import { compareTurns, inTurns, type Table } from '../report.ts';
+import { columnsOf, compareContenders, installContenders } from '../contenders.ts';
+import { inTurns, type Table } from '../report.ts';
 
 const podCount = 5_000;
 const clients = 64;
@@ -16,15 +16,12 @@ const namespace = 'default';
 
 /** Measures creates of pods in a control plane that has just started and has no nodes, in turns with upstream's. */
 export async function podCreates(): Promise<Table> {
-  const versions = new Map<string, ControlPlaneOptions>([['Creates of 5,000 pods, 64 clients', {}]]);
-  const commit = process.env['WHERRY_RELEASED'];
-  if (commit !== undefined) versions.set(`The same with ${commit}`, { checkout: releasedVersion().root });
-  const upstream = process.env['WHERRY_UPSTREAM'] === undefined ? [] : [{ isUpstream: true }];
-  const rates = await inTurns<ControlPlaneOptions>([...versions.values(), ...upstream], createsPerSecond);
-  const reference = rates.slice(versions.size);
+  await using parts = new AsyncDisposableStack();
+  const contenders = await installContenders(parts);
+  const rates = await inTurns(contenders, createsPerSecond);
   return {
-    header: ['A new control plane without nodes', 'Wherry', 'upstream', 'ratio'],
-    rows: [...versions.keys()].map((title, index) => [title, ...compareTurns('/s', [rates[index]!, ...reference])]),
+    header: ['A new control plane without nodes', ...columnsOf(contenders)],
+    rows: [['Creates of 5,000 pods, 64 clients', ...compareContenders('/s', rates)]],
   };
 }
 

@@ -1,12 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkoutRoot } from '../../harness/programs.ts';
 import { releasedVersion } from '../../harness/released.ts';
-import { count, mebibytes, percent, ratio, type Row, type Table } from '../report.ts';
+import type { Table } from '../report.ts';
 import { RestingCluster, type Shape, type Usage } from './resting-cluster.ts';
+import { cellsOf, restSeconds, usageColumns } from './usage-table.ts';
 
 const podCount = Number(process.env['BENCH_PODS'] ?? 20);
-/** Daemons free their garbage once in this time, and the store is compacted twice. */
-const restSeconds = Number(process.env['BENCH_SECONDS'] ?? 600);
 const settleMs = 60_000;
 
 const shapes: Readonly<Record<string, Shape>> = {
@@ -36,30 +35,10 @@ export async function atRest(): Promise<Table> {
   await Promise.all(clusters.values().map((cluster) => cluster.addPods(podCount)));
   const withPods = await measure();
   return {
-    header: [
-      'A cluster at rest',
-      'share of a core',
-      "Docker's share",
-      'wake-ups',
-      'memory (PSS)',
-      'written in a day',
-      'at the device',
-    ],
+    header: ['A cluster at rest', ...usageColumns],
     rows: [...clusters.keys()].flatMap((name, index) => [
       [name, ...cellsOf(empty[index]!)],
       [`The same with ${podCount} pods`, ...cellsOf(withPods[index]!)],
     ]),
   };
-}
-
-function cellsOf({ perSecond, memoryBytes }: Usage): Row {
-  const inADay = (bytes: number): string => `${ratio((bytes * 86_400) / 1e9)} GB`;
-  return [
-    percent(perSecond.cpuSeconds),
-    percent(perSecond.dockerCpuSeconds),
-    `${count(perSecond.wakeUps)}/s`,
-    mebibytes(memoryBytes),
-    inADay(perSecond.writtenBytes),
-    inADay(perSecond.deviceBytes),
-  ];
 }

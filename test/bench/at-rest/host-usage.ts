@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { unlessFailing } from '../../../apps/wherry/src/host/expected-errors.ts';
 import { readFileIfExists } from '../../../apps/wherry/src/host/processes/proc.ts';
 import type { Host } from '../../harness/hosts/host.ts';
-import { cpuSeconds, proportionalBytes, total } from '../../harness/usage.ts';
+import { cpuSeconds, proportionalBytes, total, writtenBytes } from '../../harness/usage.ts';
 
 /** systemd counts as a part of Wherry, because it runs the maintenance and stores the logs. */
 const programs = {
@@ -26,7 +26,7 @@ export async function readCounters(hosts: readonly Host[]): Promise<Counters> {
     cpuSeconds: await sum(own, cpuSeconds),
     dockerCpuSeconds: await sum(processesOf(hosts, programs.docker), cpuSeconds),
     wakeUps: await sum(own, wakeUpsOf),
-    writtenBytes: await sum(own, async (pid) => readField(`/proc/${pid}/io`, 'write_bytes')),
+    writtenBytes: await sum(own, writtenBytes),
   };
 }
 

@@ -2,7 +2,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Pod, pods } from '@wherry/api';
-import { loadKubeconfig, RestClient } from '@wherry/client';
+import { type ClientConfig, loadKubeconfig, RestClient } from '@wherry/client';
 import { createTar } from '../../../apps/kubelet/src/runtime/tar.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { Hosts } from '../../harness/hosts/hosts.ts';
@@ -29,6 +29,7 @@ export interface Usage extends Memory {
 
 /** A cluster with the default add-ons. Each host has a block device of its own, and a copy of Wherry and Node on it. */
 export class RestingCluster {
+  readonly config: ClientConfig;
   readonly client: RestClient;
   readonly #hosts: readonly Host[];
   readonly #disks: readonly (() => Promise<number>)[];
@@ -38,7 +39,8 @@ export class RestingCluster {
     this.#disks = disks;
     const { adminKubeconfig: path, address } = hosts[0]!;
     // The kubeconfig of `up` has the loopback address of its host.
-    this.client = new RestClient({ ...loadKubeconfig({ path }).config, servers: [`https://${address}:6443`] });
+    this.config = { ...loadKubeconfig({ path }).config, servers: [`https://${address}:6443`] };
+    this.client = new RestClient(this.config);
   }
 
   /**

@@ -1,12 +1,10 @@
-import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { totalmem } from 'node:os';
-import { fileURLToPath } from 'node:url';
 import { deployments, namespaces, nodes, serviceAccounts, services, isNodeReady } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import { Informer, type RestClient } from '@wherry/client';
 import { type ControlPlane, startControlPlane } from '../../harness/control-plane/control-plane.ts';
+import { NodesProcess } from './nodes-process.ts';
 import { deploymentOf, serviceOf, workloadSizes } from './workloads.ts';
 
 export const daemonNames = ['apiserver', 'controller-manager', 'scheduler'] as const;
@@ -28,7 +26,7 @@ export class LargeCluster implements AsyncDisposable {
   /** The nodes that were not ready at some time. */
   readonly lostNodes = new Set<string>();
   readonly #parts: AsyncDisposableStack;
-  readonly #nodes: ChildProcess;
+  readonly #nodes: NodesProcess;
   readonly #availablePods = new Map<string, number>();
   #available = 0;
   #steps = 0;
@@ -37,12 +35,7 @@ export class LargeCluster implements AsyncDisposable {
     this.plane = plane;
     this.client = plane.client;
     this.#parts = parts;
-    const main = fileURLToPath(new URL('./hollow-nodes.ts', import.meta.url));
-    this.#nodes = fork(main, [kubeconfig], {
-      execArgv: ['--max-semi-space-size=64'],
-      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-    });
-    parts.defer(() => void this.#nodes.kill('SIGKILL'));
+    this.#nodes = parts.use(new NodesProcess(kubeconfig));
     this.#watch();
   }
 
@@ -81,8 +74,7 @@ export class LargeCluster implements AsyncDisposable {
   /** Adds one step. Resolves when all its pods are available. */
   async grow(): Promise<void> {
     const names = Array.from({ length: nodesOfStep }, (_, index) => `node-${this.nodeCount + index}`);
-    this.#nodes.send(names);
-    await once(this.#nodes, 'message', { signal: AbortSignal.timeout(patience.timeoutMs) });
+    await this.#nodes.add(names);
     let wanted = this.podCount;
     this.#steps++;
     const { client, namespace } = this;
@@ -128,7 +120,7 @@ export class LargeCluster implements AsyncDisposable {
       if (/leaderelection lost/i.test(lastLines)) daemon.start();
       else throw new Error(`a daemon ended with ${this.podCount} pods:\n${lastLines}`);
     }
-    if (!this.#nodes.connected) throw new Error('the simulated nodes have ended');
+    if (!this.#nodes.isRunning) throw new Error('the simulated nodes have ended');
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -15,11 +15,11 @@ export const podSpec: PodSpec = {
   containers: [{ name: 'app', image: 'app:1', resources: { requests: { cpu: '10m', memory: '10M' } } }],
 };
 
-export function deploymentOf(namespace: string, name: string, replicas: number): Deployment {
+export function deploymentOf(namespace: string, name: string, replicas: number, spec: PodSpec = podSpec): Deployment {
   const labels = { app: name };
   return {
     metadata: { name, namespace },
-    spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { name: '', labels }, spec: podSpec } },
+    spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { name: '', labels }, spec } },
   };
 }
 

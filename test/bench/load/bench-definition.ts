@@ -1,4 +1,6 @@
-import type { CustomResourceDefinition, JSONSchemaProps } from '@wherry/api';
+import type { CustomResourceDefinition, JSONSchemaProps, Resource } from '@wherry/api';
+import type { KubeObject } from '@wherry/apimachinery';
+import { customResource } from '@wherry/client';
 
 const sampleText =
   'This field selects how the workload is rolled out. It defaults to the value of the enclosing object, and must be set when the strategy is Custom.';
@@ -50,6 +52,28 @@ export function benchDefinition(n: number, targetBytes = 30_000): CustomResource
         },
       ],
     },
+  };
+}
+
+export interface Widget extends KubeObject {
+  spec: Record<string, unknown>;
+}
+
+/** Returns the resource that a definition serves. */
+export function widgetsOf({ spec: { group, names } }: CustomResourceDefinition): Resource<Widget> {
+  return customResource({ group, version: 'v1', kind: names.kind, plural: names.plural });
+}
+
+/** Returns a custom resource of about 1 kB, with maps, keyed lists, patterns and defaults. */
+export function benchWidget({ group, kind }: Resource<Widget>, namespace: string, name: string, replicas = 1): Widget {
+  const labels = { 'app.kubernetes.io/name': name, 'app.kubernetes.io/part-of': 'shop' };
+  const containers = ['web', 'proxy'].map((name) => ({ name, image: `example/${name}:1.2.3`, args: ['--port=8080'] }));
+  const part = { min: 1, max: 5, host: 'shop', port: 'http', labels, template: { containers } };
+  return {
+    apiVersion: `${group}/v1`,
+    kind,
+    metadata: { name, namespace, labels },
+    spec: { replicas, section0: part, section1: part, section2: part },
   };
 }
 

@@ -63,10 +63,10 @@ export class ApiserverProcess implements AsyncDisposable {
   }
 
   /** Starts the apiserver. Returns the time from exec to the first 200 response of /readyz, in ms. */
-  async start(environment: NodeJS.ProcessEnv = {}, flags: string[] = [], checkout?: string): Promise<number> {
+  async start(environment: NodeJS.ProcessEnv = {}, flags: string[] = [], installation?: string): Promise<number> {
     const args = [`--data-dir=${join(this.folder, 'data')}`, ...this.sharedFlags(this.identity.port), ...flags];
     const started = performance.now();
-    this.#daemon = wherryDaemon(join(this.folder, 'apiserver.log'), ['apiserver', ...args], checkout, environment);
+    this.#daemon = wherryDaemon(join(this.folder, 'apiserver.log'), ['apiserver', ...args], installation, environment);
     await startServer(this.#daemon, this.identity);
     return performance.now() - started;
   }

@@ -31,8 +31,8 @@ export interface ControlPlane {
 
 export interface ControlPlaneOptions {
   readonly isUpstream?: boolean;
-  /** The folder with the sources of another version of Wherry. */
-  readonly checkout?: string;
+  /** The checkout or the bundle that has Wherry's programs, if they are not those of this run. */
+  readonly installation?: string;
   readonly folder?: string;
   /** The address at which the nodes reach the apiserver. */
   readonly address?: string;
@@ -82,7 +82,7 @@ export async function startControlPlane(
     const log = join(folder, `${name}.log`);
     const daemon = isUpstream
       ? new Daemon(log, [...daemonCommand(name, true), ...all])
-      : wherryDaemon(log, [name, ...all], options.checkout);
+      : wherryDaemon(log, [name, ...all], options.installation);
     parts.defer(() => daemon.kill());
     return daemon.start();
   };
@@ -109,7 +109,7 @@ async function startApiserver(
   files: ApiserverProcess,
   {
     isUpstream,
-    checkout,
+    installation,
     address = '127.0.0.1',
     apiserverFlags = [],
     upstreamApiserverFlags = [],
@@ -119,7 +119,7 @@ async function startApiserver(
   const bindAddress = address === '127.0.0.1' ? address : '0.0.0.0';
   const flags = [`--bind-address=${bindAddress}`, '--enable-admission-plugins=NodeRestriction'];
   if (!isUpstream) {
-    const start = () => files.start({}, [...flags, ...apiserverFlags], checkout);
+    const start = () => files.start({}, [...flags, ...apiserverFlags], installation);
     await start();
     const restart = (signal?: NodeJS.Signals) => files.stop(signal).then(start);
     return { port: files.identity.port, pids: () => [files.pid!], restart };

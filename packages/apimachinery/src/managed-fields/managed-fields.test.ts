@@ -515,3 +515,8 @@ test('an update takes a map that has become atomic from the owners of its keys',
   const after = { spec: { selector: { x: '2' } } };
   expect(managersAfterUpdate(write, [owner], before, after).map(({ name }) => name)).toEqual(['b']);
 });
+
+test('a repeated apply changes nothing, also beside an empty list without an owner', () => {
+  const first = apply({ object: { spec: { finalizers: [] } }, managers: [] }, 'gitops', { spec: {} });
+  expect(apply(first, 'gitops', { spec: {} })).toEqual(first);
+});

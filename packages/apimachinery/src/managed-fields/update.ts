@@ -190,7 +190,7 @@ export function* applyConfiguration(
   };
   const newManager: FieldManager = { ...writer, time: write.now, fields: set };
   const next =
-    previousWithoutReset === undefined
+    previousWithoutReset === undefined || keepsAllFields(previousWithoutReset, newManager)
       ? merged
       : yield* removeAbandonedFields(write, merged, config, previousWithoutReset, [...others, newManager]);
   yield;
@@ -205,6 +205,11 @@ export function* applyConfiguration(
     object: isChanged ? next : live,
     managers: isEmptyFieldSet(fields) ? remaining : [...remaining, { ...newManager, fields }],
   };
+}
+
+/** Most configurations omit nothing. The search for abandoned fields would take most of the time of their merge. */
+function keepsAllFields(previous: FieldManager, next: FieldManager): boolean {
+  return previous.apiVersion === next.apiVersion && isEmptyFieldSet(difference(previous.fields, next.fields));
 }
 
 /**

@@ -13,7 +13,7 @@ import type { App } from './pipeline/app.ts';
 import { createApp } from './pipeline/listen.ts';
 import type { ApiserverMetrics, GaugeSources } from './pipeline/metrics.ts';
 import { RequestLog } from './pipeline/request-log.ts';
-import { auditIdOf, type RequestState } from './pipeline/request-state.ts';
+import { auditIdOf } from './pipeline/request-state.ts';
 import { addRoutes } from './pipeline/routes.ts';
 import { addStages } from './pipeline/stages.ts';
 import { findServed, type Registry } from './registry/registry.ts';
@@ -81,7 +81,7 @@ export function createRequestHandlers(given: RequestHandlerOptions): RequestHand
     now: options.now,
   });
   const app = createAppWithUpgrades(given, { streaming, aggregator }, requestLog);
-  const unanswered = new Set<RequestState>();
+  const unanswered = new Set<Promise<void>>();
   addStages(app, {
     registry,
     aggregator,
@@ -140,8 +140,8 @@ function createAppWithUpgrades(
   return app;
 }
 
-async function waitForAnswers(unanswered: ReadonlySet<RequestState>, waitMs: number): Promise<void> {
-  const all = Promise.all(Array.from(unanswered, (request) => request.answered()));
+async function waitForAnswers(unanswered: ReadonlySet<Promise<void>>, waitMs: number): Promise<void> {
+  const all = Promise.all(unanswered);
   await Promise.race([all, sleep(waitMs, undefined, { ref: false })]);
 }
 

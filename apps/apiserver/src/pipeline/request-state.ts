@@ -33,8 +33,11 @@ export interface PipelineOptions {
   readonly tracer: Tracer;
   readonly log: RequestLog;
   readonly signals: DisconnectSignals;
-  /** The requests that have not been answered completely. The server waits for them when it stops. */
-  readonly unanswered: Set<RequestState>;
+  /**
+   * A promise for each request that has not been answered completely. The server waits for them when it stops. A Set
+   * keeps removed members alive until a full garbage collection, so it must not contain the requests themselves.
+   */
+  readonly unanswered: Set<Promise<void>>;
   /** Timeout of all requests except watches and streams. */
   readonly requestTimeoutMs: number;
   /** Injects faults into requests; only in tests of clients. */
@@ -69,11 +72,11 @@ export class RequestState implements RequestContext {
   now!: Date;
   readonly #response: Response;
   readonly #options: PipelineOptions;
+  readonly #answered = Promise.withResolvers<void>();
   #faults: RequestContext['faults'];
   #error: unknown;
   #signal: AbortSignal | undefined;
   #deliveryObserver: DeliveryObserver | undefined;
-  #onAnswered: (() => void) | undefined;
 
   constructor(request: IncomingMessage, response: Response, options: PipelineOptions) {
     this.incoming = request;
@@ -84,7 +87,7 @@ export class RequestState implements RequestContext {
     this.responseHeaders = { 'audit-id': this.auditId };
     this.#response = response;
     this.#options = options;
-    options.unanswered.add(this);
+    options.unanswered.add(this.#answered.promise);
   }
 
   /** The result of authentication, for the stages after it. */
@@ -167,8 +170,8 @@ export class RequestState implements RequestContext {
     } catch (error) {
       this.#abort(error);
     }
-    this.#options.unanswered.delete(this);
-    this.#onAnswered?.();
+    this.#options.unanswered.delete(this.#answered.promise);
+    this.#answered.resolve();
     this.audit?.complete(response);
     this.trace?.complete(response.statusCode);
     this.span?.end(this, response.statusCode);
@@ -180,11 +183,6 @@ export class RequestState implements RequestContext {
       auditId: this.auditId,
       isAggregated,
     });
-  }
-
-  /** Resolves when respond() has sent the answer. */
-  answered(): Promise<void> {
-    return new Promise((resolve) => (this.#onAnswered = resolve));
   }
 
   #injectedAnswer(): Answer | undefined {

@@ -15,7 +15,7 @@ FROM ${BASE} AS daemons
 COPY --from=programs /src/.bundle /opt/wherry
 COPY deploy/docker/healthy.mjs /opt/wherry/lib/
 COPY deploy/docker/config /etc/wherry/config
-ENV NODE_OPTIONS="--max-semi-space-size=2 --expose-gc" MALLOC_ARENA_MAX=1 PATH=/opt/wherry/bin:/usr/local/bin:/usr/bin:/bin
+ENV NODE_OPTIONS="--max-semi-space-size=2 --expose-gc" MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=24576 PATH=/opt/wherry/bin:/usr/local/bin:/usr/bin:/bin
 WORKDIR /opt/wherry/lib
 ENTRYPOINT ["node"]
 

@@ -19,6 +19,7 @@ import { listen, type Listener } from './pipeline/listen.ts';
 import { ApiserverMetrics } from './pipeline/metrics.ts';
 import { parseServiceRanges } from './registry/services/ip-range.ts';
 import { createRequestHandlers, createRequestLimits, gaugeSources } from './request-handlers.ts';
+import { shrinkCaches } from './shrink-caches.ts';
 import { retryWhileUnavailable, runAfterWrites, runAtStart, runPeriodically } from './storage/background-tasks.ts';
 import { HistoryEraser } from './storage/history-eraser.ts';
 import type { Connection } from './trace/format.ts';
@@ -89,6 +90,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
     updatePolicyTypeChecks(registry, registry.now()),
   );
   maintainStore(options, registry, eraser, stopping);
+  shrinkCaches(registry.hub, log, stopping);
   log.info({ address: options.bindAddress, port }, 'serving');
 
   return {

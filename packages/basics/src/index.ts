@@ -17,4 +17,5 @@ export { decodeText, readTextFile, readTextFileSync, TextEncodingError } from '.
 export { together } from './together.ts';
 export * from './tracing-hook.ts';
 export { checkServerIdentity, trustAnchors, type TrustAnchors } from './trust-anchors.ts';
+export { unpooled } from './unpooled.ts';
 export * from './varint.ts';

@@ -38,6 +38,8 @@ test('a busy daemon is not interrupted: its memory is freed when the work is ove
 });
 
 test('without growth, memory is freed every ten minutes', () => {
+  vi.advanceTimersByTime(170_000);
+  collect.mockClear();
   vi.advanceTimersByTime(3_600_000);
   expect(collect).toHaveBeenCalledTimes(6);
 });
@@ -56,8 +58,26 @@ test('the space for young objects is freed after a load that left no old objects
   expect(check()).toBe(1);
 });
 
-test('a large heap is left to Node, because the daemon would answer nobody meanwhile', () => {
+test('memory is freed a second time within three minutes after a load', () => {
+  vi.advanceTimersByTime(180_000);
+  expect(collect).toHaveBeenCalledTimes(2);
+});
+
+test('a heap that is full of garbage gets an ordinary collection, and a thorough one at the next check', () => {
   heapBytes = 200 * mib;
+  collect.mockImplementation(() => (heapBytes = 70 * mib));
+  vi.advanceTimersByTime(60_000);
+  expect(collect.mock.calls).toEqual([[], [expect.objectContaining({ flavor: 'last-resort' })]]);
+});
+
+test('a heap with many live objects gets only an ordinary collection', () => {
+  [heapBytes, youngBytes] = [200 * mib, 64 * mib];
+  vi.advanceTimersByTime(60_000);
+  expect(collect.mock.calls).toEqual([[]]);
+});
+
+test('a large heap is left to Node, because the daemon would answer nobody meanwhile', () => {
+  heapBytes = 400 * mib;
   expect(check()).toBe(0);
 });
 

@@ -14,9 +14,14 @@ const minGrowth = 1.2;
 const maxIntervalMs = 600_000;
 /** The space for young objects is larger than this only after a load. */
 const maxIdleYoungBytes = 12 * 2 ** 20;
-/** Maximum size of the heap. Freeing the memory of a larger heap would block the daemon for more than 100 ms. */
-const maxHeapBytes = 100 * 2 ** 20;
-/** V8's options for a larger heap. */
+/** After a load, memory is freed a second time, when the caches have dropped the objects of that load. */
+const afterLoadMs = 160_000;
+/** A thorough collection of a larger heap would block the daemon for more than about 200 ms. */
+const maxThoroughBytes = 128 * 2 ** 20;
+/** An ordinary collection needs a quarter of that time. Larger heaps are left to V8. */
+const maxHeapBytes = 300 * 2 ** 20;
+/** Above this size, a heap gets V8's options for a large one. */
+const minLargeHeapBytes = 100 * 2 ** 20;
 const largeHeapFlags = [
   // By default, a heap may grow by up to 300 % between two collections.
   '--heap-growing-percent=40',
@@ -28,14 +33,11 @@ const largeHeapFlags = [
  * Frees unused memory when the daemon is idle, for example after its start. This needs Node's option --expose-gc.
  * Without the option, Node may keep unused memory for a long time.
  */
-export function freeMemoryWhenIdle(
-  readHeapBytes = () => spaceBytes('old'),
-  readYoungBytes = () => spaceBytes('young'),
-): void {
+export function freeMemoryWhenIdle(readHeapBytes = oldObjectBytes, readYoungBytes = youngSpaceBytes): void {
   setTimeout(flushCompileCache, checkMs).unref();
   if (globalThis.gc === undefined) return;
   let freedHeapBytes = 0;
-  let sinceFreedMs = 0;
+  let dueInMs = 0;
   let hasFlags = false;
   let before = performance.eventLoopUtilization();
   setInterval(() => {
@@ -43,18 +45,22 @@ export function freeMemoryWhenIdle(
     const { utilization: busy } = performance.eventLoopUtilization(now, before);
     before = now;
     const heapBytes = readHeapBytes();
-    if (heapBytes > maxHeapBytes && !hasFlags) {
+    if (heapBytes > minLargeHeapBytes && !hasFlags) {
       // NODE_OPTIONS does not accept them. Setting them before all modules are loaded would void their compile cache.
       for (const flag of largeHeapFlags) setFlagsFromString(flag);
       hasFlags = true;
     }
-    const hasGrown = heapBytes >= freedHeapBytes * minGrowth || readYoungBytes() > maxIdleYoungBytes;
-    sinceFreedMs += checkMs;
-    const isDue = hasGrown || sinceFreedMs >= maxIntervalMs;
+    const isThorough = heapBytes <= maxThoroughBytes;
+    const hasGrown = heapBytes >= freedHeapBytes * minGrowth || (isThorough && readYoungBytes() > maxIdleYoungBytes);
+    dueInMs -= checkMs;
+    const isDue = hasGrown || dueInMs <= 0;
     if (busy > maxBusy || heapBytes > maxHeapBytes || !isDue) return;
-    sinceFreedMs = 0;
-    collectWithRareCode();
+    dueInMs = hasGrown ? afterLoadMs : maxIntervalMs;
+    if (isThorough) collectWithRareCode();
+    else globalThis.gc!();
     freedHeapBytes = readHeapBytes();
+    // Only a thorough collection returns all free pages. It follows if the heap was large because of garbage.
+    if (!isThorough && freedHeapBytes <= maxThoroughBytes) freedHeapBytes = 0;
   }, checkMs).unref();
 }
 
@@ -84,10 +90,13 @@ export function freeRelayedChunks({ length }: Uint8Array): void {
   globalThis.gc?.({ type: 'minor' });
 }
 
-function spaceBytes(age: 'young' | 'old'): number {
-  let bytes = 0;
-  for (const { space_name: name, space_size: size } of getHeapSpaceStatistics()) {
-    if (name.startsWith('new_') === (age === 'young')) bytes += size;
-  }
-  return bytes;
+/** Returns the size of the old objects, on which the time of a collection depends. */
+function oldObjectBytes(): number {
+  const spaces = getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith('new_'));
+  return spaces.reduce((sum, space) => sum + space.space_used_size, 0);
+}
+
+function youngSpaceBytes(): number {
+  const spaces = getHeapSpaceStatistics().filter((space) => space.space_name.startsWith('new_'));
+  return spaces.reduce((sum, space) => sum + space.space_size, 0);
 }

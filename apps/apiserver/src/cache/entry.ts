@@ -1,5 +1,6 @@
 import { isAscii } from 'node:buffer';
 import { internalError, parseExactJson, StatusError, type KubeObject } from '@wherry/apimachinery';
+import { unpooled } from '@wherry/basics';
 import type { KeyValue } from '@wherry/store';
 import type { CopyableBytes } from './body-piece.ts';
 import { MemoryLimit, type ReleasableObject } from './memory-limit.ts';
@@ -36,7 +37,7 @@ export function createStorageEncoding(
   apiVersion: string,
   { renew }: { renew?: (value: Buffer) => ConvertedValue } = {},
 ): StorageEncoding {
-  const head = Buffer.from(`{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)},"metadata":{`);
+  const head = unpooled(`{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)},"metadata":{`);
   return { keyPrefix: `/registry/${storageName}/`, head, kind, apiVersion, renew };
 }
 
@@ -44,7 +45,7 @@ export function createStorageEncoding(
  * Limits the memory of parsed objects, which need several times the memory of their bytes. Objects in use are kept
  * longest.
  */
-const parsed = new MemoryLimit(16 * 1024 * 1024);
+export const parsedObjects: MemoryLimit = new MemoryLimit(16 * 1024 * 1024);
 /** Estimated memory of a parsed object, in addition to the length of its bytes. */
 const objectBytes = 512;
 
@@ -99,7 +100,7 @@ export class Entry implements ReleasableObject, CopyableBytes {
     this.used = true;
     if (this.#object === undefined) {
       this.#object = parseExactJson(this.#text(this.#bytes)) as KubeObject;
-      if (this.#kept) parsed.add(this);
+      if (this.#kept) parsedObjects.add(this);
     }
     return this.#object;
   }
@@ -140,7 +141,7 @@ export class Entry implements ReleasableObject, CopyableBytes {
   keep(): void {
     if (this.#kept) return;
     this.#kept = true;
-    if (this.#object !== undefined) parsed.add(this);
+    if (this.#object !== undefined) parsedObjects.add(this);
   }
 
   release(): void {

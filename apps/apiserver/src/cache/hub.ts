@@ -96,6 +96,10 @@ export class CacheHub {
     this.#caches.set(storageName, cache);
   }
 
+  dropOldEvents(): void {
+    for (const cache of this.#caches.values()) cache.dropOldEvents();
+  }
+
   observe(observer: WriteObserver): void {
     this.#observers.push(observer);
   }

@@ -35,3 +35,18 @@ test('a single holder may exceed the limit', () => {
   expect(large.held).toBe(false);
   expect(room.bytes).toBeLessThanOrEqual(30);
 });
+
+test('below the limit, a holder releases its memory after a whole period without use', () => {
+  const room = new MemoryLimit(30);
+  const [once, often] = [holder(10), holder(10)];
+  for (const each of [once, often]) {
+    each.used = true;
+    room.add(each);
+  }
+  room.releaseUnused();
+  expect([once.held, often.held]).toEqual([true, true]);
+  often.used = true;
+  room.releaseUnused();
+  expect([once.held, often.held]).toEqual([false, true]);
+  expect(room.bytes).toBe(10);
+});

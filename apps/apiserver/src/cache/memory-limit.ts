@@ -30,10 +30,19 @@ export class MemoryLimit {
     this.#bytes += holder.size;
     // Each step removes an object or clears its `used` flag, so the loop ends.
     while (this.#bytes > this.#maxBytes && this.#queue.length - this.#first > 1) this.#step();
-    if (this.#first > 1_024 && this.#first * 2 > this.#queue.length) {
-      this.#queue = this.#queue.slice(this.#first);
-      this.#first = 0;
-    }
+    if (this.#first > 1_024 && this.#first * 2 > this.#queue.length) this.#shortenQueue();
+  }
+
+  /** Releases all objects that were not used since the last check, also below the limit. */
+  releaseUnused(): void {
+    const end = this.#queue.length;
+    while (this.#first < end) this.#step();
+    this.#shortenQueue();
+  }
+
+  #shortenQueue(): void {
+    this.#queue = this.#queue.slice(this.#first);
+    this.#first = 0;
   }
 
   #step(): void {

@@ -214,3 +214,30 @@ test('lists are sorted and current after thousands of writes in any order', () =
   expect(listed('a')).toEqual(expected.filter(([key]) => key.startsWith('a/')));
   expect(listed('missing')).toEqual([]);
 });
+
+test('after a whole period, only the last 100 events of a burst are kept', () => {
+  const cache = new WatchCache(encoding);
+  for (let revision = 1; revision <= 500; revision++) cache.apply('a/x', revision, value('x'));
+  cache.dropOldEvents();
+  expect(cache.ringFloor).toBe(0);
+  for (let revision = 501; revision <= 800; revision++) cache.apply('a/x', revision, value('x'));
+  cache.dropOldEvents();
+  expect(cache.ringFloor).toBe(500);
+  cache.dropOldEvents();
+  expect(cache.ringFloor).toBe(700);
+  expect(cache.eventsAfter(700)).toHaveLength(100);
+  expect(cache.remembers(699)).toBe(false);
+});
+
+test('fewer old events are kept if their objects are large', () => {
+  const cache = new WatchCache(encoding);
+  const large = value('x', undefined, { key: 'v'.repeat(100_000) });
+  for (let revision = 1; revision <= 10; revision++) cache.apply('a/x', revision, large);
+  cache.dropOldEvents();
+  cache.dropOldEvents();
+  expect(cache.ringFloor).toBe(8);
+});
+
+test("an encoding does not keep a block of Node's pool of buffers", () => {
+  expect(encoding.head.buffer.byteLength).toBe(encoding.head.length);
+});

@@ -17,6 +17,9 @@ const ringEvents = 2_000;
 const ringBytes = 2 * 1024 * 1024;
 /** A list of a large cache takes longer, so such a cache keeps events up to this share of its size. */
 const ringShare = 1 / 16;
+/** The limits for old events. Upstream also keeps the last 100 events, whatever their age. */
+const oldEvents = 100;
+const oldEventBytes = 256 * 1024;
 /** Maximum time for sending events before other tasks get a turn. */
 const sliceMs = 8;
 const sliceWatchers = 16;
@@ -65,6 +68,8 @@ export class WatchCache {
   #ringBytes = 0;
   /** `#ring` contains all events after this revision. */
   #ringFloor = 0;
+  /** The events up to this revision were already there at the last call of dropOldEvents(). */
+  #lastOldChange = 0;
   #lastChange = 0;
   /** The last revision that has replaced an unreadable object. Its event has no previous entry. */
   #lastRepair = 0;
@@ -189,6 +194,20 @@ export class WatchCache {
       else high = middle;
     }
     return this.#ring.slice(low);
+  }
+
+  /** Frees most of the events that were already there at the last call. They would keep deleted objects for ever. */
+  dropOldEvents(): void {
+    let count = 0;
+    let bytes = this.#ringBytes;
+    for (const { revision, entry } of this.#ring) {
+      const isSmall = this.#ring.length - count <= oldEvents && bytes <= oldEventBytes;
+      if (isSmall || revision > this.#lastOldChange) break;
+      count++;
+      bytes -= entry.byteLength;
+    }
+    this.#dropEvents(count);
+    this.#lastOldChange = this.#lastChange;
   }
 
   /** Whether the cache can tell which objects existed at a revision. It must have reached that revision. */
@@ -353,7 +372,9 @@ export class WatchCache {
     this.#ring.push(event);
     this.#ringBytes += event.entry.byteLength;
     const isTooLong = this.#ring.length > Math.max(ringEvents, this.size * ringShare);
-    if (isTooLong || this.#ringBytes > Math.max(ringBytes, this.#entryBytes * ringShare)) this.#trim();
+    const isTooLarge = this.#ringBytes > Math.max(ringBytes, this.#entryBytes * ringShare);
+    // Removing half of the events is faster than removing one for each new one.
+    if (isTooLong || isTooLarge) this.#dropEvents(Math.ceil(this.#ring.length / 2));
     if (this.#watchers.size === 0) return;
     const frames = new Map<string, Buffer>();
     for (const bucket of this.#bucketsOf(event)) {
@@ -362,10 +383,8 @@ export class WatchCache {
     }
   }
 
-  /** Removes the older half of the recent events. This is faster than removing one event for each new one. */
-  #trim(): void {
-    const keep = this.#ring.length >>> 1;
-    const dropped = this.#ring.splice(0, this.#ring.length - keep);
+  #dropEvents(count: number): void {
+    const dropped = this.#ring.splice(0, count);
     for (const event of dropped) this.#ringBytes -= event.entry.byteLength;
     this.#ringFloor = dropped.at(-1)?.revision ?? this.#ringFloor;
   }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { constants, crc32, inflateRawSync } from 'node:zlib';
+import { unpooled } from '@wherry/basics';
 import { compressedPart, gzipEnd, gzipHeader } from '../encoding/gzip.ts';
 
 /** A compressed part of a document. Any parts can be joined to one gzip file without compressing them again. */
@@ -16,10 +17,7 @@ export interface CompressedText {
 export async function compressText(text: Buffer | string): Promise<CompressedText> {
   const bytes = typeof text === 'string' ? Buffer.from(text) : text;
   const hash = createHash('sha512').update(bytes).digest('hex');
-  const compressed = await compressedPart(bytes);
-  // zlib returns a slice of a larger buffer. The copy allows the larger buffer to be freed.
-  const deflated = Buffer.allocUnsafeSlow(compressed.length);
-  compressed.copy(deflated);
+  const deflated = unpooled(await compressedPart(bytes));
   return { deflated, length: bytes.length, crc: crc32(bytes), power: powerOf(bytes.length), hash };
 }
 

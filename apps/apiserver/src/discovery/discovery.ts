@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { unpooled } from '@wherry/basics';
 import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import type { Served } from '../registry/served.ts';
 import { jsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
@@ -185,7 +186,7 @@ async function partsOf(
   for (const group of groups) {
     let part = known.get(group);
     if (part === undefined) {
-      part = Buffer.from(make(group));
+      part = unpooled(make(group));
       known.set(group, part);
       if (isTimeSliceOver()) await nextTimeSlice();
     }

@@ -1,3 +1,4 @@
+import { unpooled } from '@wherry/basics';
 import type { KeyVersion } from '../core/key-index.ts';
 import { asStorageError } from '../interface/storage-error.ts';
 import type { KeyValue } from '../interface/storage.ts';
@@ -28,7 +29,7 @@ export class ValueReader {
   cache(version: KeyVersion, value: Uint8Array): void {
     if (version.sub !== 0 || value.length > this.#maxBytes >> 4) return;
     if (this.#recent.size === 0) this.#oldest = version.mod;
-    this.#recent.set(version.mod, value);
+    this.#recent.set(version.mod, unpooled(value));
     this.#recentBytes += value.length;
     while (this.#recentBytes > this.#maxBytes) {
       this.#recentBytes -= this.#recent.get(this.#oldest)?.length ?? 0;

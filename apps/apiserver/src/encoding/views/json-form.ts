@@ -1,5 +1,6 @@
 import { apiVersionOf } from '@wherry/api';
 import type { KubeObject, ListMeta } from '@wherry/apimachinery';
+import { unpooled } from '@wherry/basics';
 import type { Entry } from '../../cache/entry.ts';
 import type { BodyPiece } from '../../cache/body-piece.ts';
 import type { Served } from '../../registry/served.ts';
@@ -52,7 +53,7 @@ export function createObjectForm(served: Served): JsonForm {
     if (!conversion) return entry;
     let bytes = converted.get(entry);
     if (!bytes) {
-      bytes = Buffer.from(JSON.stringify({ kind: resource.kind, apiVersion, ...conversion.fromStorage(entry.object) }));
+      bytes = unpooled(JSON.stringify({ kind: resource.kind, apiVersion, ...conversion.fromStorage(entry.object) }));
       converted.set(entry, bytes);
     }
     return bytes;
@@ -85,7 +86,7 @@ const tail = Buffer.from('}');
  */
 export function createPartialMetadataForm(version: string): JsonForm {
   const apiVersion = `meta.k8s.io/${version}`;
-  const head = Buffer.from(`{"kind":"PartialObjectMetadata","apiVersion":"${apiVersion}","metadata":`);
+  const head = unpooled(`{"kind":"PartialObjectMetadata","apiVersion":"${apiVersion}","metadata":`);
   const item = (entry: Entry) => [head, entry.metadata, tail];
   return {
     name: `partial ${version}`,

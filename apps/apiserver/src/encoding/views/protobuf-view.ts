@@ -18,7 +18,7 @@ import { bookmarkObject } from './json-form.ts';
 import type { ListBody, ObjectView } from './json-view.ts';
 
 /** Limits the memory of encoded objects, for all kinds together. */
-const encoded = new MemoryLimit(32 * 1024 * 1024);
+export const encodedObjects: MemoryLimit = new MemoryLimit(32 * 1024 * 1024);
 const stepEntries = 16;
 
 /** Creates the view for complete objects in protobuf. Encoded objects are cached while they are in use. */
@@ -90,7 +90,7 @@ class Message implements ReleasableObject {
     this.used = true;
     if (this.#bytes === undefined) {
       this.#bytes = make();
-      encoded.add(this);
+      encodedObjects.add(this);
     }
     return this.#bytes;
   }

@@ -15,6 +15,11 @@ const stopTimeoutMs = 15_000;
 const maxTailBytes = 256 << 10;
 /** Limits of V8's space for young objects. It grows only under load, and an idle daemon releases it. */
 const youngSpacesMb = { apiserver: 32, 'controller-manager': 16, scheduler: 16 };
+/**
+ * In the control plane, glibc maps buffers of this size separately, and returns them when they are freed. Its heap would
+ * keep the size of the largest load for ever. The buffers for records of TLS are smaller, and stay fast.
+ */
+const minMappedBytes = 24 * 1024;
 
 /**
  * Returns environment variables that reduce the memory of a daemon. V8's space for young objects is small, except in the
@@ -22,13 +27,12 @@ const youngSpacesMb = { apiserver: 32, 'controller-manager': 16, scheduler: 16 }
  * memory. One malloc arena replaces one for each thread.
  * @param command command line of the daemon
  */
-export function daemonEnvironment([, main = '', ...args]: readonly string[]): {
-  NODE_OPTIONS: string;
-  MALLOC_ARENA_MAX: string;
-} {
-  const youngSpaceMb = Object.entries(youngSpacesMb).find(([app]) => main === programPath(app))?.[1] ?? 2;
-  const options = [`--max-semi-space-size=${youngSpaceMb}`, '--expose-gc', ...heapOptions(args)];
-  return { NODE_OPTIONS: options.join(' '), MALLOC_ARENA_MAX: '1' };
+export function daemonEnvironment([, main = '', ...args]: readonly string[]): Record<string, string> {
+  const controlPlaneMb = Object.entries(youngSpacesMb).find(([app]) => main === programPath(app))?.[1];
+  const options = [`--max-semi-space-size=${controlPlaneMb ?? 2}`, '--expose-gc', ...heapOptions(args)];
+  const environment = { NODE_OPTIONS: options.join(' '), MALLOC_ARENA_MAX: '1' };
+  if (controlPlaneMb === undefined) return environment;
+  return { ...environment, MALLOC_MMAP_THRESHOLD_: String(minMappedBytes) };
 }
 
 /** Returns the option of Node.js for an apiserver's --max-memory-mib. A process cannot change its own heap limit. */

@@ -255,7 +255,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'rehearse-real',
     level: 'all',
-    minutes: 13,
+    minutes: 9,
     files: 'test/cluster/rehearse/real/*.test.ts',
     covers: ['apps/rehearse/src', 'test/cluster/rehearse/truth'],
     isBundled: true,
@@ -294,7 +294,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'check-operator',
     level: 'all',
-    minutes: 14,
+    minutes: 19,
     files: 'test/cluster/check-operator/!(*.integration|*.slow).test.ts',
     covers: [
       'apps/{check-operator,standalone}',

@@ -2,9 +2,9 @@ import type { Suite } from './suite.ts';
 
 /** The suites of test/examples. */
 export const exampleSuites: readonly Suite[] = [
-  example('go', 10, ['golangci-lint']),
-  example('java', 6),
-  example('python', 6),
+  example('go', 9, ['golangci-lint']),
+  example('java', 3),
+  example('python', 4),
 ];
 
 function example(language: string, minutes: number, linters: readonly string[] = []): Suite {

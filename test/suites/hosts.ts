@@ -42,7 +42,7 @@ const stories: readonly Suite[] = [
   {
     name: 'five-hosts',
     level: 'all',
-    minutes: 13,
+    minutes: 20,
     files: 'test/hosts/five-hosts/*.test.ts',
     covers: [daemons, 'apps/wherry'],
   },
@@ -56,7 +56,7 @@ const stories: readonly Suite[] = [
   {
     name: 'page-cache',
     level: 'all',
-    minutes: 20,
+    minutes: 25,
     files: 'test/hosts/{page-cache/*,moves/page-cache}.test.ts',
     covers: [
       '{apps,packages}/**/*{atomic-write,flush,damaged-image,image-damage}*',
@@ -96,7 +96,7 @@ const stories: readonly Suite[] = [
   {
     name: 'keys-hosts',
     level: 'all',
-    minutes: 15,
+    minutes: 24,
     files: 'test/hosts/keys/several-hosts.test.ts',
     covers: ['apps/wherry/src/{certs,life-cycle}/rotation'],
     programs: wireguard,
@@ -260,7 +260,7 @@ const stories: readonly Suite[] = [
   {
     name: 'https',
     level: 'all',
-    minutes: 7,
+    minutes: 10,
     files: 'test/hosts/https/*.test.ts',
     covers: ['apps/ingress-certificates', 'apps/wherry/src/add-ons/https', 'deploy/addons/ingress*.yaml'],
     programs: ['traefik', 'pebble', 'bind'],
@@ -276,7 +276,7 @@ const stories: readonly Suite[] = [
   {
     name: 'wireguard',
     level: 'all',
-    minutes: 9,
+    minutes: 11,
     files: 'test/hosts/wireguard/*.test.ts',
     covers: ['apps/kubelet/src/network', '{apps,packages}/**/*wireguard*'],
     programs: [...wireguard, 'tcpdump'],

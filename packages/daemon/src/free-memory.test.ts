@@ -71,7 +71,8 @@ test('a heap that is full of garbage gets an ordinary collection, and a thorough
 });
 
 test('a heap with many live objects gets only an ordinary collection', () => {
-  [heapBytes, youngBytes] = [200 * mib, 64 * mib];
+  heapBytes = 200 * mib;
+  youngBytes = 64 * mib;
   vi.advanceTimersByTime(60_000);
   expect(collect.mock.calls).toEqual([[]]);
 });

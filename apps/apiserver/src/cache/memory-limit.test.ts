@@ -38,7 +38,8 @@ test('a single holder may exceed the limit', () => {
 
 test('below the limit, a holder releases its memory after a whole period without use', () => {
   const room = new MemoryLimit(30);
-  const [once, often] = [holder(10), holder(10)];
+  const once = holder(10);
+  const often = holder(10);
   for (const each of [once, often]) {
     each.used = true;
     room.add(each);

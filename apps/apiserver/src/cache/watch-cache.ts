@@ -9,17 +9,10 @@ import {
   type Entry,
 } from './entry.ts';
 import { LabelIndexes } from './label-index.ts';
+import { RecentEvents } from './recent-events.ts';
 import { unreadableListError } from './unreadable-list.ts';
 import type { CacheEvent, CacheWatcher } from './watcher.ts';
 
-/** Recent events are kept for watches that resume, and for later pages of lists. Older ones are read from the store. */
-const ringEvents = 2_000;
-const ringBytes = 2 * 1024 * 1024;
-/** A list of a large cache takes longer, so such a cache keeps events up to this share of its size. */
-const ringShare = 1 / 16;
-/** The limits for old events. Upstream also keeps the last 100 events, whatever their age. */
-const oldEvents = 100;
-const oldEventBytes = 256 * 1024;
 /** Maximum time for sending events before other tasks get a turn. */
 const sliceMs = 8;
 const sliceWatchers = 16;
@@ -64,12 +57,7 @@ export class WatchCache {
    */
   readonly #unreadable = new Map<string, string>();
   #byIndex = new Map<string, Map<string, Entry>>();
-  #ring: CacheEvent[] = [];
-  #ringBytes = 0;
-  /** `#ring` contains all events after this revision. */
-  #ringFloor = 0;
-  /** The events up to this revision were already there at the last call of dropOldEvents(). */
-  #lastOldChange = 0;
+  readonly #recent = new RecentEvents();
   #lastChange = 0;
   /** The last revision that has replaced an unreadable object. Its event has no previous entry. */
   #lastRepair = 0;
@@ -108,7 +96,7 @@ export class WatchCache {
   }
 
   get ringFloor(): number {
-    return this.#ringFloor;
+    return this.#recent.floor;
   }
 
   /** The revision of the last change of an object in this cache. */
@@ -186,33 +174,16 @@ export class WatchCache {
 
   /** Returns the events after `revision`, oldest first. `revision` must not be less than `ringFloor`. */
   eventsAfter(revision: number): CacheEvent[] {
-    let low = 0;
-    let high = this.#ring.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#ring[middle]!.revision <= revision) low = middle + 1;
-      else high = middle;
-    }
-    return this.#ring.slice(low);
+    return this.#recent.after(revision);
   }
 
-  /** Frees most of the events that were already there at the last call. They would keep deleted objects for ever. */
   dropOldEvents(): void {
-    let count = 0;
-    let bytes = this.#ringBytes;
-    for (const { revision, entry } of this.#ring) {
-      const isSmall = this.#ring.length - count <= oldEvents && bytes <= oldEventBytes;
-      if (isSmall || revision > this.#lastOldChange) break;
-      count++;
-      bytes -= entry.byteLength;
-    }
-    this.#dropEvents(count);
-    this.#lastOldChange = this.#lastChange;
+    this.#recent.dropOld();
   }
 
   /** Whether the cache can tell which objects existed at a revision. It must have reached that revision. */
   remembers(revision: number): boolean {
-    return revision >= this.#ringFloor && revision >= this.#lastRepair;
+    return revision >= this.ringFloor && revision >= this.#lastRepair;
   }
 
   /** Returns the entries of a remembered revision that have been changed or deleted since, in any order. */
@@ -241,9 +212,7 @@ export class WatchCache {
     this.#entryBytes = 0;
     this.#unreadable.clear();
     this.#byIndex.clear();
-    this.#ring = [];
-    this.#ringBytes = 0;
-    this.#ringFloor = revision;
+    this.#recent.clear(revision);
     this.#lastChange = revision;
   }
 
@@ -301,9 +270,7 @@ export class WatchCache {
 
   /** Ends all watches that could contain an object, and deletes the recent events, so that they cannot resume. */
   #forceRelist(key: string, revision: number): void {
-    this.#ring = [];
-    this.#ringBytes = 0;
-    this.#ringFloor = Math.max(this.#ringFloor, revision);
+    this.#recent.clear(Math.max(this.ringFloor, revision));
     const slash = key.indexOf('/');
     const own = slash > 0 ? namespaceBucket(key.slice(0, slash)) : '';
     for (const [bucket, watchers] of this.#watchers) {
@@ -369,24 +336,13 @@ export class WatchCache {
   }
 
   #publish(event: CacheEvent): void {
-    this.#ring.push(event);
-    this.#ringBytes += event.entry.byteLength;
-    const isTooLong = this.#ring.length > Math.max(ringEvents, this.size * ringShare);
-    const isTooLarge = this.#ringBytes > Math.max(ringBytes, this.#entryBytes * ringShare);
-    // Removing half of the events is faster than removing one for each new one.
-    if (isTooLong || isTooLarge) this.#dropEvents(Math.ceil(this.#ring.length / 2));
+    this.#recent.add(event, this.size, this.#entryBytes);
     if (this.#watchers.size === 0) return;
     const frames = new Map<string, Buffer>();
     for (const bucket of this.#bucketsOf(event)) {
       const set = this.#watchers.get(bucket);
       if (set) for (const watcher of set) if (watcher.offer(event, frames)) this.#due.push(watcher);
     }
-  }
-
-  #dropEvents(count: number): void {
-    const dropped = this.#ring.splice(0, count);
-    for (const event of dropped) this.#ringBytes -= event.entry.byteLength;
-    this.#ringFloor = dropped.at(-1)?.revision ?? this.#ringFloor;
   }
 
   #bucketsOf(event: CacheEvent): Set<string> {

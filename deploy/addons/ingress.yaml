@@ -135,6 +135,8 @@ spec:
           readinessProbe:
             httpGet: { path: /ping, port: ping }
             periodSeconds: 2
+            # /ping answers before Traefik has loaded the Ingresses and their certificates, and no endpoint reports that.
+            successThreshold: 3
             timeoutSeconds: 5
           lifecycle:
             preStop:

@@ -120,3 +120,9 @@ test('a deleted pod of Traefik keeps serving while kube-proxy removes it from th
   const { spec } = find(readManifest(byName('ingress')), 'Deployment') as Deployment;
   expect(spec.template.spec.containers[0]!.lifecycle?.preStop?.sleep?.seconds).toBeGreaterThan(0);
 });
+
+test('a new pod of Traefik gets no requests in the first seconds after /ping answers, while it loads the Ingresses', () => {
+  const { spec } = find(readManifest(byName('ingress')), 'Deployment') as Deployment;
+  const { periodSeconds = 10, successThreshold = 1 } = spec.template.spec.containers[0]!.readinessProbe!;
+  expect((successThreshold - 1) * periodSeconds).toBeGreaterThanOrEqual(4);
+});

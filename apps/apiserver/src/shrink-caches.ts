@@ -11,7 +11,7 @@ const periodMs = 75_000;
  * Frees the parts of the caches that were not needed for a whole period. With only their limits, the caches would stay
  * full after a burst of work, mostly with deleted objects.
  */
-export function shrinkCaches(hub: CacheHub, log: Logger, stopping: AbortSignal): void {
+export function shrinkCaches(hub: Pick<CacheHub, 'dropOldEvents'>, log: Logger, stopping: AbortSignal): void {
   runPeriodically(periodMs, 'shrink-caches', log, stopping, async () => {
     hub.dropOldEvents();
     parsedObjects.releaseUnused();

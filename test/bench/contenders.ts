@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { checkoutRoot } from '../harness/programs.ts';
 import { releasedVersion } from '../harness/released.ts';
 import { ok } from '../harness/run.ts';
-import { median, medianAndRange, ratio, type Row } from './report.ts';
+import type { Row } from './report.ts';
 
 /** The programs of a control plane that is measured. */
 export interface Contender {
@@ -31,24 +31,6 @@ export function columnsOf(contenders: readonly Contender[]): Row {
     // Only a column named `ratio` counts for the comparisons over all runs.
     return [name, isUpstream ? 'ratio' : 'gain'];
   });
-}
-
-/** Returns a cell for the samples of each contender. After each reference comes a ratio, above 1 if Wherry is better. */
-export function compareSamples(
-  better: 'more' | 'less',
-  [ours = [], ...references]: readonly (readonly number[])[],
-  format: (samples: readonly number[]) => string,
-): Row {
-  const compared = references.flatMap((reference) => {
-    const times = median(ours) / median(reference);
-    return [format(reference), ratio(better === 'more' ? times : 1 / times)];
-  });
-  return [format(ours), ...compared];
-}
-
-/** Like `compareSamples`, for the rates or the times of turns. */
-export function compareContenders(unit: 'ms' | '/s', samples: readonly (readonly number[])[]): Row {
-  return compareSamples(unit === '/s' ? 'more' : 'less', samples, (turns) => medianAndRange(unit, turns));
 }
 
 /** As in the packages, the bundle has its own Node. Its daemons therefore share no memory with other programs. */

@@ -83,12 +83,29 @@ function scaleOf(unit: Unit, typical: number): { divisor: number; suffix: string
   return typical >= 1_000 ? { divisor: 1_000, suffix: ' s' } : { divisor: 1, suffix: ' ms' };
 }
 
-/** Returns the cells for the samples of turns, those of their reference, and the ratio of the medians. */
+/** Returns a cell for the samples of each contender. After each reference comes a ratio, above 1 if Wherry is better. */
+export function compareSamples(
+  better: 'more' | 'less',
+  [ours = [], ...references]: readonly (readonly number[])[],
+  format: (samples: readonly number[]) => string,
+): Row {
+  const compared = references.flatMap((reference) => {
+    const times = median(ours) / median(reference);
+    return [format(reference), ratio(better === 'more' ? times : 1 / times)];
+  });
+  return [format(ours), ...compared];
+}
+
+/** Like `compareSamples`, for the rates or the times of turns. */
+export function compareContenders(unit: 'ms' | '/s', samples: readonly (readonly number[])[]): Row {
+  return compareSamples(unit === '/s' ? 'more' : 'less', samples, (turns) => medianAndRange(unit, turns));
+}
+
+/** Like `compareContenders`, for one reference. Its two cells are empty if it was not measured. */
 export function compareTurns(
   unit: 'ms' | '/s',
   [samples = [], reference]: readonly (readonly number[] | undefined)[],
 ): Row {
   if (reference === undefined) return [medianAndRange(unit, samples), '', ''];
-  const times = median(samples) / median(reference);
-  return [medianAndRange(unit, samples), medianAndRange(unit, reference), ratio(unit === '/s' ? times : 1 / times)];
+  return compareContenders(unit, [samples, reference]);
 }

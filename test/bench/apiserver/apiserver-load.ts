@@ -8,9 +8,9 @@ import {
   each,
   prepareNamespace,
 } from '../../harness/control-plane/bench-client.ts';
-import { columnsOf, compareContenders, installContenders } from '../contenders.ts';
+import { columnsOf, installContenders } from '../contenders.ts';
 import { HttpLoad, type Load } from '../load/http-load.ts';
-import { inTurns, median, type Row, type Table } from '../report.ts';
+import { compareContenders, inTurns, median, type Row, type Table } from '../report.ts';
 import { startApiservers } from './start-apiservers.ts';
 
 const token = 'bench-token';

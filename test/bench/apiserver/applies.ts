@@ -4,10 +4,10 @@ import type { KubeObject } from '@wherry/apimachinery';
 import type { Identity } from '../../harness/control-plane/apiserver-process.ts';
 import { BenchClient, benchPod, each } from '../../harness/control-plane/bench-client.ts';
 import { eventually } from '../../harness/wait.ts';
-import { columnsOf, compareContenders, installContenders } from '../contenders.ts';
+import { columnsOf, installContenders } from '../contenders.ts';
 import { deploymentOf } from '../large-cluster/workloads.ts';
 import { benchDefinition, benchWidget, widgetsOf } from '../load/bench-definition.ts';
-import { inTurns, type Row, type Table } from '../report.ts';
+import { compareContenders, inTurns, type Row, type Table } from '../report.ts';
 import { startApiservers } from './start-apiservers.ts';
 
 const objectCount = 2_000;

@@ -7,8 +7,8 @@ import {
   startControlPlane,
 } from '../../harness/control-plane/control-plane.ts';
 import { eventually } from '../../harness/wait.ts';
-import { columnsOf, compareContenders, installContenders } from '../contenders.ts';
-import { inTurns, type Table } from '../report.ts';
+import { columnsOf, installContenders } from '../contenders.ts';
+import { compareContenders, inTurns, type Table } from '../report.ts';
 
 const podCount = 5_000;
 const clients = 64;

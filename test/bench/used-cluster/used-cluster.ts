@@ -5,11 +5,21 @@ import { type ControlPlane, startControlPlane } from '../../harness/control-plan
 import { cpuSeconds, proportionalBytes, total, writtenBytes } from '../../harness/usage.ts';
 import { eventually } from '../../harness/wait.ts';
 import { restSeconds } from '../at-rest/usage-table.ts';
-import { columnsOf, compareContenders, compareSamples, type Contender, installContenders } from '../contenders.ts';
+import { columnsOf, type Contender, installContenders } from '../contenders.ts';
 import { NodesProcess } from '../large-cluster/nodes-process.ts';
 import { podSpec } from '../large-cluster/workloads.ts';
 import { widgetsOf } from '../load/bench-definition.ts';
-import { gigabytesInADay, inTurns, mebibytes, median, percent, type Row, type Table } from '../report.ts';
+import {
+  compareContenders,
+  compareSamples,
+  gigabytesInADay,
+  inTurns,
+  mebibytes,
+  median,
+  percent,
+  type Row,
+  type Table,
+} from '../report.ts';
 import { runBurst } from './burst.ts';
 import { definitions, settleMs, startUsualLoad } from './usual-load.ts';
 

@@ -65,7 +65,8 @@ async function startKubelet(apiservers: TestApiserver[], hidesNamespace = false)
     client.useServers([server.url]);
     return connect();
   };
-  return { identity, client, log, reconnectTo, outcome: await connect() };
+  const noteWrite = () => identity.noteWrite((path, query) => client.request({ method: 'GET', path, query }));
+  return { identity, client, log, reconnectTo, noteWrite, outcome: await connect() };
 }
 
 async function addLocalPod(uid: string = randomUUID(), time = new Date()): Promise<void> {
@@ -184,8 +185,8 @@ describe('with two stores of one cluster', () => {
   });
 
   test('a kubelet refuses a store that ran beside its own, until a new member answers', async () => {
-    const { identity, reconnectTo } = await startKubelet([original]);
-    await identity.noteWrite();
+    const { identity, reconnectTo, noteWrite } = await startKubelet([original]);
+    await noteWrite();
     expect(await reconnectTo(restored)).toContain(split);
     expect(identity.problem).toContain('the cluster is split');
     expect((await startKubelet([restored])).outcome).toContain(split);
@@ -195,18 +196,32 @@ describe('with two stores of one cluster', () => {
   });
 
   test('a kubelet follows a restore, and refuses the old store if that returns', async () => {
-    await (await startKubelet([original])).identity.noteWrite();
+    await (await startKubelet([original])).noteWrite();
     restoredStore = { ...restoredStore, ageMs: 0 };
-    const { identity, outcome } = await startKubelet([restored]);
+    const { noteWrite, outcome } = await startKubelet([restored]);
     expect(outcome).toBe('accepted');
-    await identity.noteWrite();
+    await noteWrite();
     expect((await startKubelet([original])).outcome).toContain(split);
   });
 
   test('a kubelet follows a store that has replaced its own on the same hosts', async () => {
-    await (await startKubelet([restored])).identity.noteWrite();
+    await (await startKubelet([restored])).noteWrite();
     originalStore = storeOn('a', ['one']);
     expect((await startKubelet([original])).outcome).toBe('accepted');
+  });
+
+  test('a kubelet learns of members that join later, and refuses a restore from before them', async () => {
+    originalStore = storeOn('a', ['one']);
+    const { noteWrite } = await startKubelet([original]);
+    originalStore = storeOn('a', ['one', 'two', 'three']);
+    await noteWrite();
+    expect((await startKubelet([restored])).outcome).toContain(split);
+  });
+
+  test('a write is recorded even if the members cannot be read', async () => {
+    const { identity } = await startKubelet([original]);
+    await identity.noteWrite(() => Promise.reject(new Error('connection reset')));
+    expect((await startKubelet([restored])).outcome).toContain(split);
   });
 
   test('a kubelet with the record of an older version chooses the store that has its pods', async () => {

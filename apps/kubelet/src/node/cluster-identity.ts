@@ -99,14 +99,27 @@ export class ClusterIdentity {
     await this.#record(found, store);
   }
 
-  /** Records that the store of this node has accepted a write. Never rejects. */
-  async noteWrite(): Promise<void> {
+  /** Records that the store of this node has accepted a write, and which members it has now. Never rejects. */
+  async noteWrite(get: ServerReader): Promise<void> {
     if (this.#own?.store === undefined) return;
     const writtenAtMs = Date.now();
     this.#own = { ...this.#own, store: { ...this.#own.store, writtenAtMs } };
     if (Math.abs(writtenAtMs - this.#notedAtMs) < saveEveryMs) return;
     this.#notedAtMs = writtenAtMs;
     await this.#save();
+    await this.#updateMembers(get);
+  }
+
+  /** A connection lasts for months, while control planes join and leave. */
+  async #updateMembers(get: ServerReader): Promise<void> {
+    try {
+      const found = await readStoreIdentity(get);
+      if (found === undefined || this.#own?.store?.id !== found.id) return;
+      this.#own = { ...this.#own, store: { ...this.#own.store, members: found.members } };
+      await this.#save();
+    } catch (err) {
+      this.#options.log.debug({ err }, 'members of the store not read');
+    }
   }
 
   async #acceptsStore(found: StoreIdentity, get: ServerReader, askOthers: AskOtherServers): Promise<boolean> {

@@ -1,7 +1,7 @@
 import { nodes, pods, services, type Node, type Pod, type Service } from '@wherry/api';
 import { deepEqual } from '@wherry/apimachinery';
 import { familyOf, retry } from '@wherry/basics';
-import { EventRecorder, followServers, Informer, RestClient } from '@wherry/client';
+import { EventRecorder, followServers, Informer, RestClient, type ServerReader } from '@wherry/client';
 import { requestMetrics } from '@wherry/daemon/metrics';
 import { followBackupHooks, resumeBackupHooks } from '../backup-hooks/follow-hooks.ts';
 import { CertificateFiles } from '../bootstrap/certificate-files.ts';
@@ -277,14 +277,16 @@ async function openClient(
   // A restart would not bring the cluster back.
   health.addCheck('cluster', () => identity.problem ?? true, { live: false });
   const count = requestMetrics(metrics);
-  return new RestClient(config, {
+  const get: ServerReader = (path, query) => client.request({ method: 'GET', path, query });
+  const client = new RestClient(config, {
     observe(method, code, seconds, host) {
       count(method, code, seconds, host);
       // The renewal of the Lease is such a request.
-      if (method === 'PUT' && code === 200) void identity.noteWrite();
+      if (method === 'PUT' && code === 200) void identity.noteWrite(get);
     },
     verifyServer: (...server) => identity.verify(...server),
   });
+  return client;
 }
 
 /** Creates the agent that registers the node and keeps its status up to date. */

@@ -50,6 +50,10 @@ async function followInstructions(printed: string): Promise<void> {
   expect(await worker!.wherryOk(['join', endpoint!])).toContain('back in the cluster as worker host2');
 }
 
+test('the maintenance of a new host finds nothing lost', async () => {
+  for (const host of [first!, worker!]) expect(await host.wherryOk(['maintain'])).not.toContain('restored');
+});
+
 test('a host joins with the address from which it reaches the cluster', async () => {
   expect(await addressOf(first!, 'host2')).toBe(worker!.address);
   await createDatabase(first!, worker!);

@@ -3,6 +3,7 @@ import { readyCondition } from '@wherry/api';
 import { isTemporaryFailure, type RestClient } from '@wherry/client';
 import { kubeProxyIdentity, requestClientCertificate } from '../../certs/bootstrap/request-client-certificate.ts';
 import { findNode, isNodeReadySince } from '../../host/node-state.ts';
+import { restoreApiserverLists } from '../../daemons/apiserver-lists.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
 import { bootstrapKubeconfigPath } from '../../daemons/host-daemons.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
@@ -38,6 +39,8 @@ export async function startNode(
   await chooseServiceManager(paths).scheduleMaintenance();
   // The Node may still have the condition Ready from an earlier installation, so only a newer heartbeat counts.
   await waitForNode(context, bootstrap, results.get('kubelet') === alreadyRunning ? 0 : startMs);
+  // A daemon that started before cluster-info existed saves its list only a minute later, so it would count as lost.
+  await restoreApiserverLists(paths, host);
   if (host.cluster.podNetwork.backend === 'wireguard') await joinWireguard(context, bootstrap);
   // The bootstrap token is deleted from this host, because the kubelet has its certificate now.
   rmSync(bootstrapKubeconfigPath(paths), { force: true });

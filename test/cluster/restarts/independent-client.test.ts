@@ -12,6 +12,10 @@ beforeAll(async () => {
   config.loadFromFile('/etc/wherry/admin.kubeconfig');
   api = config.makeApiClient(CoreV1Api);
   await api.createNamespace({ body: { metadata: { name: namespace } } });
+  // The test counts all changes, and a controller adds this object to each new namespace.
+  await eventually('the CA in the namespace', () =>
+    api.readNamespacedConfigMap({ namespace, name: 'kube-root-ca.crt' }),
+  );
 });
 afterAll(() => api.deleteNamespace({ name: namespace }));
 

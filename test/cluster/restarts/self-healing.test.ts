@@ -99,14 +99,18 @@ describe('self-healing', () => {
 
   // Only the loss of the apiserver also makes the other daemons reconnect.
   const killedAlone: readonly DaemonName[] = isSoak ? daemonNames : ['apiserver'];
+  const kills = [
+    ...killedAlone.map((name) => ({ what: name, names: [name] })),
+    { what: 'all daemons', names: daemonNames },
+  ];
 
-  describe.each([...killedAlone.map((name) => [name]), [...daemonNames]])('after kill -9 of %s %s', (...names) => {
+  describe.each(kills)('after kill -9 of $what', ({ names }) => {
     test('restarts no pod, loses no object and continues to work', async () => {
       await ok(kubectl, ['rollout', 'status', 'deployment/demo', '--timeout=60s']);
       const before = identity(await pods());
       const marker = `marker-${Date.now()}`;
       await ok(kubectl, ['create', 'configmap', marker, '--from-literal=kept=yes']);
-      for (const name of names.filter((n): n is DaemonName => typeof n === 'string')) killDaemon(name);
+      for (const name of names) killDaemon(name);
       await eventually('the daemons are back', () => ok(wherry, ['status']));
       expect(await ok(kubectl, ['get', 'configmap', marker, '-o', 'jsonpath={.data.kept}'])).toBe('yes');
       // New objects are processed, and existing ones are unchanged.

@@ -12,7 +12,7 @@ import { expect } from 'vitest';
 import { kubectl } from '../../harness/programs.ts';
 import { type Result, run } from '../../harness/run.ts';
 import type { Line, Section } from './lines.ts';
-import { hideChanges, isOlderKubectl } from './older-kubectl.ts';
+import { hideChanges, isOlderKubectl } from '../../harness/older-kubectl.ts';
 import { hideRandomParts, Twin } from './twin.ts';
 
 const sharedFiles = join(import.meta.dirname, 'files');

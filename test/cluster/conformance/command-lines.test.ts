@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hideAges } from '../../harness/ages.ts';
+import { hideChanges, isOlderKubectl } from '../../harness/older-kubectl.ts';
 import { kubectl, kubectls, wherry } from '../../harness/programs.ts';
 import { ok, run, start } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
@@ -160,7 +161,7 @@ describe.each(clients)('$name', ({ name, path }) => {
 
 /** Compares only tables that need a cluster with pods. The tests in test/api/wire compare the others. */
 describe('the tables of both command lines', () => {
-  test.each([
+  const commands = [
     ['get', 'nodes'],
     ['get', 'nodes', '-o', 'wide'],
     ['get', 'pods', '-A'],
@@ -183,10 +184,18 @@ describe('the tables of both command lines', () => {
     ['rollout', 'history', 'deployment/demo', '--revision=1'],
     ['logs', 'deployment/demo', '-c', 'nothing-here'],
     ['exec', 'deployment/demo', '-c', 'nothing-here', '--', 'ls'],
-  ])('are the same for: %s %s %s %s', async (...args) => {
-    await eventually(`the same output of ${args.join(' ')}`, async () => {
-      const [theirs, ours] = await Promise.all([run(kubectl, args), run(wherry, args)]);
-      expect({ ...ours, stdout: hideAges(ours.stdout) }).toEqual({ ...theirs, stdout: hideAges(theirs.stdout) });
+  ];
+
+  for (const args of commands) {
+    const line = args.join(' ');
+
+    test(`are the same for: ${line}`, async () => {
+      const isOlder = await isOlderKubectl();
+      const comparable = (text: string) => hideAges(isOlder ? hideChanges(line, text) : text);
+      await eventually(`the same output of ${line}`, async () => {
+        const [theirs, ours] = await Promise.all([run(kubectl, args), run(wherry, args)]);
+        expect({ ...ours, stdout: comparable(ours.stdout) }).toEqual({ ...theirs, stdout: comparable(theirs.stdout) });
+      });
     });
-  });
+  }
 });

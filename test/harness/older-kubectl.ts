@@ -1,5 +1,5 @@
-import { kubectl } from '../../harness/programs.ts';
-import { ok } from '../../harness/run.ts';
+import { kubectl } from './programs.ts';
+import { ok } from './run.ts';
 
 interface Change {
   /** Matches the command lines that the change affects. */
@@ -11,7 +11,7 @@ interface Change {
 /** The changes of output from kubectl 1.36 to 1.37. The tests "changes of kubectl 1.37" in packages/kubectl have the new forms. */
 const changes: Readonly<Record<string, Change>> = {
   'describe names the thresholds of probes in full': {
-    lines: /\bdescribe /,
+    lines: /\b(describe|rollout history) /,
     hide: (report) => report.replaceAll(/#(success|failure)=/g, '$1Threshold='),
   },
   'describe shows the Service and two policies of a StatefulSet, which widens its first column': {

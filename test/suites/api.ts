@@ -6,7 +6,7 @@ export const apiSuites: readonly Suite[] = [
   {
     name: 'wire',
     level: 'all',
-    minutes: 10,
+    minutes: 13,
     files: 'test/api/wire/!(*etcd*|python).test.ts',
     covers: ['apps/apiserver', 'packages/{api,apimachinery}'],
     withoutRoot: true,

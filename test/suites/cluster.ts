@@ -86,7 +86,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'lesson-command',
     level: 'all',
-    minutes: 6,
+    minutes: 4,
     files: 'test/cluster/play/lesson-command.test.ts',
     covers: ['apps/{playground,standalone}', 'apps/dashboard/page/lessons', 'docs/lessons.md'],
     withoutRoot: true,
@@ -113,7 +113,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'dashboard-views',
     level: 'all',
-    minutes: 11,
+    minutes: 14,
     files: 'test/cluster/dashboard/!(objects|real-cluster).test.ts',
     covers: ['apps/{dashboard,rehearse,standalone}'],
     ...inBrowser,
@@ -241,7 +241,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'rehearse',
     level: 'all',
-    minutes: 8,
+    minutes: 9,
     files: 'test/cluster/rehearse/!(*.integration|*.slow).test.ts',
     covers: [
       'apps/rehearse/src',

@@ -49,7 +49,7 @@ const stories: readonly Suite[] = [
   {
     name: 'power-cuts',
     level: 'all',
-    minutes: 10,
+    minutes: 8,
     files: 'test/hosts/power-cuts/*.test.ts',
     covers: ['deploy/{systemd,addons}', 'packages/client/src/kubeconfig', 'apps/wherry/src/{daemons,add-ons}'],
   },
@@ -69,14 +69,14 @@ const stories: readonly Suite[] = [
   {
     name: 'life-cycle',
     level: 'all',
-    minutes: 8,
+    minutes: 6,
     files: 'test/hosts/life-cycle/!(years|addresses).test.ts',
     covers: ['apps/wherry/src/{life-cycle,commands,config,checks}'],
   },
   {
     name: 'renewal',
     level: 'all',
-    minutes: 9,
+    minutes: 8,
     files: 'test/hosts/life-cycle/{years,addresses}.test.ts',
     covers: [
       'apps/wherry/src/{certs,host/network,life-cycle/maintenance}',
@@ -119,14 +119,14 @@ const stories: readonly Suite[] = [
   {
     name: 'split',
     level: 'all',
-    minutes: 11,
+    minutes: 14,
     files: 'test/hosts/recovery/split.test.ts',
     covers: ['apps/wherry/src/{store/split,life-cycle/restore,checks/cluster}', 'apps/kubelet/src/node'],
   },
   {
     name: 'damaged-hosts',
     level: 'all',
-    minutes: 11,
+    minutes: 12,
     files: 'test/hosts/recovery/!(split|lost-majority).test.ts',
     covers: ['apps/wherry/src/{store,host,checks/files}', 'apps/wherry'],
   },
@@ -213,7 +213,7 @@ const stories: readonly Suite[] = [
   {
     name: 'ssh-reboot',
     level: 'all',
-    minutes: 9,
+    minutes: 10,
     files: 'test/hosts/ssh/reboot.test.ts',
     covers: ['apps/wherry/src/life-cycle/remote-hosts', 'apps/kubelet/src/shutdown'],
     programs: ssh,
@@ -237,7 +237,7 @@ const stories: readonly Suite[] = [
   {
     name: 'ssh-upgrade-under-load',
     level: 'all',
-    minutes: 7,
+    minutes: 12,
     files: 'test/hosts/ssh/upgrade-under-load.test.ts',
     covers: [
       ...overSsh,
@@ -247,7 +247,7 @@ const stories: readonly Suite[] = [
     env: { WHERRY_RELEASED: '9999c740' },
     programs: [...ssh, 'released-9999c740', 'traefik', 'pebble', 'bind', 'getfattr:attr'],
   },
-  ...Object.entries({ faults: 13, 'bad-days': 11, 'planned-work': 10 }).map(
+  ...Object.entries({ faults: 14, 'bad-days': 10, 'planned-work': 11 }).map(
     ([name, minutes]): Suite => ({
       name: `notifications-${name}`,
       level: 'all',
@@ -285,14 +285,14 @@ const stories: readonly Suite[] = [
   {
     name: 'api-address',
     level: 'all',
-    minutes: 9,
+    minutes: 8,
     files: 'test/hosts/api-address/*.test.ts',
     covers: ['apps/kube-proxy/src/announcer', 'apps/**/*{api-address,api-endpoint,announce-endpoint}*'],
   },
   {
     name: 'named',
     level: 'all',
-    minutes: 8,
+    minutes: 5,
     files: 'test/hosts/named/{side-by-side,manual,supervisor}.test.ts',
     covers: [virtualHosts, 'docs/named-clusters.md'],
   },

@@ -49,7 +49,7 @@ export const installSuites: readonly Suite[] = [
   {
     name: 'debian',
     level: 'all',
-    minutes: 9,
+    minutes: 6,
     files: ['test/install/tarball/debian'],
     covers: [...bundle, 'deploy/{debian,systemd,install.sh}'],
     programs: ['debootstrap'],

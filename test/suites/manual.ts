@@ -20,7 +20,7 @@ export const manualSuites: readonly Suite[] = [
   {
     name: 'manual',
     level: 'all',
-    minutes: 10,
+    minutes: 8,
     files: 'test/manual/run/one-machine.test.ts',
     covers: ['README.md', 'docs', 'examples', 'apps/wherry/src/commands'],
     programs: [...etcd, 'prometheus', 'traefik'],
@@ -59,7 +59,7 @@ export const manualSuites: readonly Suite[] = [
   {
     name: 'migration',
     level: 'all',
-    minutes: 10,
+    minutes: 5,
     files: 'test/manual/migration/*.test.ts',
     covers: ['docs/migration.md', 'apps/wherry/src/checks/network/other-kubernetes.ts'],
     isBundled: true,

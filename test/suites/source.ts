@@ -52,7 +52,7 @@ export const sourceSuites: readonly Suite[] = [
   {
     name: 'integration',
     level: 'quick',
-    minutes: 4,
+    minutes: 5,
     files: '{{apps/*/src,packages/*/src,test}/**/*.integration,docs/**/*}.test.ts',
     covers: ['**'],
     ...integration,
@@ -66,21 +66,21 @@ export const sourceSuites: readonly Suite[] = [
   },
   {
     name: 'slow-packages',
-    minutes: 2,
+    minutes: 3,
     files: 'packages/*/src/**/*.slow.test.ts',
     covers: ['packages/{api-commands,bundle,client,daemon,kubectl,raft,store}'],
     ...slow,
   },
   {
     name: 'slow-command-line',
-    minutes: 4,
+    minutes: 5,
     files: 'apps/{wherry,compose}/src/**/*.slow.test.ts',
     covers: ['apps/{wherry,compose}', 'deploy'],
     ...slow,
   },
   {
     name: 'slow-tools',
-    minutes: 4,
+    minutes: 5,
     files: '{apps/{standalone,playground}/src,test/{cluster,manual,repository}}/**/*.slow.test.ts',
     covers: ['apps/{standalone,playground,rehearse,check-operator}', 'packages/diagnosis', 'docs', '*.md'],
     ...slow,

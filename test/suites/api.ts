@@ -51,7 +51,7 @@ export const apiSuites: readonly Suite[] = [
   {
     name: 'cost',
     level: 'all',
-    minutes: 2,
+    minutes: 1,
     files: 'test/api/cost/*.test.ts',
     covers: ['apps/apiserver', 'packages/{api,apimachinery,cel}'],
     withoutRoot: true,

@@ -27,7 +27,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'conformance',
     level: 'all',
-    minutes: 5,
+    minutes: 3,
     files: 'test/cluster/conformance/*.test.ts',
     covers: [daemons, 'packages/kubectl'],
     setup: 'test/cluster/conformance/isolation.ts',
@@ -37,7 +37,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'conformance-containerd',
     level: 'all',
-    minutes: 3,
+    minutes: 2,
     files: 'test/cluster/conformance/{pods,volumes}.test.ts',
     covers: ['apps/kubelet/src/runtime/cri'],
     ...oneHost,
@@ -47,7 +47,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'add-ons',
     level: 'all',
-    minutes: 3,
+    minutes: 2,
     files: 'test/cluster/add-ons/*.test.ts',
     covers: [
       'apps/wherry/src/add-ons',
@@ -70,14 +70,14 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'restarts',
     level: 'all',
-    minutes: 7,
+    minutes: 4,
     files: 'test/cluster/restarts/*.test.ts',
     covers: ['apps/wherry/src/{daemons,life-cycle}', 'scripts/down', 'packages/daemon'],
   },
   {
     name: 'play',
     level: 'all',
-    minutes: 4,
+    minutes: 2,
     files: 'test/cluster/play/{tutorials,bad-input,fields,images,courses,ingress,runtime-contract,stopping}.test.ts',
     covers: ['apps/standalone', 'deploy/simulated-images.yaml'],
     withoutRoot: true,
@@ -94,7 +94,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'play-real',
     level: 'all',
-    minutes: 3,
+    minutes: 2,
     files: 'test/cluster/play/real-node.test.ts',
     covers: ['apps/standalone/src/{programs,network}', 'packages/shell'],
     ...oneHost,
@@ -122,7 +122,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'dashboard-real',
     level: 'all',
-    minutes: 3,
+    minutes: 2,
     files: 'test/cluster/dashboard/real-cluster.test.ts',
     covers: ['apps/dashboard'],
     ...inBrowser,
@@ -162,7 +162,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'course',
     level: 'all',
-    minutes: 6,
+    minutes: 3,
     files: 'test/cluster/dashboard/course/keyboard.test.ts',
     covers: ['apps/{playground,dashboard,standalone}', 'deploy/simulated-images.yaml'],
     ...inTab,
@@ -179,7 +179,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'site',
     level: 'all',
-    minutes: 2,
+    minutes: 1,
     files: 'test/site/*.test.ts',
     covers: ['apps/site', 'scripts/site', 'docs', '*.md'],
     withoutRoot: true,
@@ -188,7 +188,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'why',
     level: 'all',
-    minutes: 7,
+    minutes: 4,
     files: 'test/cluster/why/real/!(upstream).test.ts',
     covers: ['packages/{diagnosis,scheduling}', 'packages/api-commands', 'apps/standalone'],
     ...oneHost,
@@ -198,7 +198,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'why-collected',
     level: 'all',
-    minutes: 4,
+    minutes: 2,
     files: 'test/cluster/why/collected/*.test.ts',
     covers: ['packages/diagnosis'],
     withoutRoot: true,
@@ -206,7 +206,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'why-workloads',
     level: 'all',
-    minutes: 4,
+    minutes: 3,
     files: 'test/cluster/why/!(*.integration|*.slow).test.ts',
     covers: ['packages/diagnosis'],
     withoutRoot: true,
@@ -215,7 +215,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'why-repairs',
     level: 'all',
-    minutes: 5,
+    minutes: 4,
     files: 'test/cluster/why/repairs/faults.test.ts',
     covers: ['packages/diagnosis'],
     withoutRoot: true,
@@ -224,7 +224,7 @@ export const clusterSuites: readonly Suite[] = [
   {
     name: 'why-helm',
     level: 'all',
-    minutes: 7,
+    minutes: 5,
     files: 'test/cluster/why/helm/*.test.ts',
     covers: ['packages/diagnosis'],
     withoutRoot: true,

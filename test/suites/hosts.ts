@@ -88,7 +88,7 @@ const stories: readonly Suite[] = [
   {
     name: 'keys',
     level: 'all',
-    minutes: 5,
+    minutes: 2,
     files: 'test/hosts/keys/one-host.test.ts',
     covers: ['apps/wherry/src/{certs,host/kubeconfigs,life-cycle/rotation}'],
     ...fromRelease('bc815500'),
@@ -104,7 +104,7 @@ const stories: readonly Suite[] = [
   {
     name: 'small-hosts',
     level: 'all',
-    minutes: 5,
+    minutes: 2,
     files: 'test/hosts/small/*.test.ts',
     covers: ['apps/kubelet/src/{eviction,garbage-collection,cgroups}'],
     programs: disks,
@@ -141,7 +141,7 @@ const stories: readonly Suite[] = [
   {
     name: 'backup-hooks',
     level: 'all',
-    minutes: 4,
+    minutes: 2,
     files: 'test/hosts/backups/hooks.test.ts',
     covers: ['apps/kubelet/src/backup-hooks', 'apps/wherry/src/life-cycle/backups'],
     programs: ['postgres', ...containerd],
@@ -149,7 +149,7 @@ const stories: readonly Suite[] = [
   {
     name: 'volume-moves',
     level: 'all',
-    minutes: 7,
+    minutes: 4,
     files: 'test/hosts/moves/0*.test.ts',
     covers: volumeMoves,
     programs: ['postgres', 'getfattr:attr'],
@@ -157,7 +157,7 @@ const stories: readonly Suite[] = [
   {
     name: 'volume-move-checks',
     level: 'all',
-    minutes: 4,
+    minutes: 1,
     files: 'test/hosts/moves/preparation.test.ts',
     covers: volumeMoves,
     programs: ['getfattr:attr'],
@@ -165,7 +165,7 @@ const stories: readonly Suite[] = [
   {
     name: 'volume-move-pairs',
     level: 'all',
-    minutes: 5,
+    minutes: 3,
     files: 'test/hosts/moves/pairs.test.ts',
     covers: [...volumeMoves, 'apps/wherry/src/life-cycle/{backups,restore}'],
     programs: ['getfattr:attr'],
@@ -173,7 +173,7 @@ const stories: readonly Suite[] = [
   {
     name: 'volume-move-crashes',
     level: 'all',
-    minutes: 7,
+    minutes: 3,
     files: 'test/hosts/moves/crashes.test.ts',
     covers: volumeMoves,
     programs: ['getfattr:attr'],
@@ -181,7 +181,7 @@ const stories: readonly Suite[] = [
   {
     name: 'volume-imports',
     level: 'all',
-    minutes: 3,
+    minutes: 1,
     files: 'test/hosts/moves/imports.test.ts',
     covers: ['apps/wherry/src/{life-cycle/volume-imports,commands/volume}', 'packages/folder-copy'],
     programs: ['mkfs.ext4:e2fsprogs', 'python3'],
@@ -189,7 +189,7 @@ const stories: readonly Suite[] = [
   {
     name: 'ssh',
     level: 'all',
-    minutes: 7,
+    minutes: 4,
     files: 'test/hosts/ssh/create.test.ts',
     covers: overSsh,
     programs: ssh,
@@ -229,7 +229,7 @@ const stories: readonly Suite[] = [
   {
     name: 'ssh-upgrade',
     level: 'all',
-    minutes: 7,
+    minutes: 6,
     files: 'test/hosts/ssh/upgrade.test.ts',
     covers: [...overSsh, 'apps/wherry/src/life-cycle/upgrade'],
     programs: [...ssh, `released-${lastRelease}`],
@@ -269,7 +269,7 @@ const stories: readonly Suite[] = [
   {
     name: 'ipv6',
     level: 'all',
-    minutes: 5,
+    minutes: 4,
     files: 'test/hosts/ipv6/*.test.ts',
     covers: ['apps/wherry/src/config', 'apps/kubelet/src/network', 'apps/cluster-dns'],
   },
@@ -299,7 +299,7 @@ const stories: readonly Suite[] = [
   {
     name: 'named-registry',
     level: 'all',
-    minutes: 4,
+    minutes: 2,
     files: 'test/hosts/named/registry-and-keys.test.ts',
     covers: [virtualHosts],
     programs: ['docker-registry'],
@@ -307,7 +307,7 @@ const stories: readonly Suite[] = [
   {
     name: 'named-faults',
     level: 'all',
-    minutes: 6,
+    minutes: 5,
     files: 'test/hosts/named/{bad-days,recovery,repairs}.test.ts',
     covers: [virtualHosts, 'apps/wherry/src/checks'],
     programs: ['faketime'],
@@ -315,7 +315,7 @@ const stories: readonly Suite[] = [
   {
     name: 'compose',
     level: 'all',
-    minutes: 6,
+    minutes: 3,
     files: 'test/hosts/compose/*.test.ts',
     covers: [
       'apps/compose',
@@ -337,7 +337,7 @@ const stories: readonly Suite[] = [
   {
     name: 'upgrade-hosts',
     level: 'all',
-    minutes: 6,
+    minutes: 4,
     files: 'test/hosts/upgrade/several-hosts.test.ts',
     covers: upgrade,
     ...fromRelease(lastRelease),
@@ -354,7 +354,7 @@ const stories: readonly Suite[] = [
     {
       name: `upgrade-${commit}`,
       level: 'all',
-      minutes: 2,
+      minutes: 1,
       files: 'test/hosts/upgrade/one-host.test.ts',
       covers: upgrade,
       ...fromRelease(commit),

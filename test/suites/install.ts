@@ -16,7 +16,7 @@ export const installSuites: readonly Suite[] = [
   {
     name: 'package-full',
     level: 'all',
-    minutes: 3,
+    minutes: 2,
     files: ['scripts/package-test'],
     covers: ['apps/{check-operator,npm-package,standalone}', 'package*.json'],
     withoutRoot: true,
@@ -24,7 +24,7 @@ export const installSuites: readonly Suite[] = [
   {
     name: 'own-images',
     level: 'all',
-    minutes: 2,
+    minutes: 1,
     files: 'test/install/own-images.test.ts',
     covers: ['docker-compose.yml', 'deploy/docker', 'apps/kubelet/src/images', 'apps/wherry/src/add-ons/images'],
     // Compose 1.29 imports distutils, which only setuptools provides since Python 3.12.
@@ -41,7 +41,7 @@ export const installSuites: readonly Suite[] = [
   {
     name: 'tarball',
     level: 'all',
-    minutes: 6,
+    minutes: 4,
     files: ['test/install/tarball/trial'],
     covers: [...bundle, 'deploy/install.sh', 'apps/wherry/src/daemons'],
     programs: ['debootstrap'],
@@ -57,7 +57,7 @@ export const installSuites: readonly Suite[] = [
   {
     name: 'installer',
     level: 'all',
-    minutes: 7,
+    minutes: 4,
     files: ['test/install/tarball/installer'],
     covers: ['scripts/installer', 'deploy/{debian,*.sh}', 'apps/wherry/src/life-cycle/steps/install-missing.ts'],
     programs: ['debootstrap'],
@@ -65,7 +65,7 @@ export const installSuites: readonly Suite[] = [
   {
     name: 'clone',
     level: 'all',
-    minutes: 9,
+    minutes: 6,
     files: ['test/install/tarball/clone'],
     covers: ['scripts/{install,hand-over,up,down,test,release}', 'apps/wherry/bin'],
     programs: ['debootstrap'],

@@ -28,7 +28,7 @@ export const manualSuites: readonly Suite[] = [
   {
     name: 'manual-hosts',
     level: 'all',
-    minutes: 6,
+    minutes: 5,
     files: 'test/manual/run/!(one-machine).test.ts',
     covers: ['docs', 'deploy/docker'],
     isBundled: true,
@@ -37,7 +37,7 @@ export const manualSuites: readonly Suite[] = [
   {
     name: 'first-week',
     level: 'all',
-    minutes: 8,
+    minutes: 7,
     files: 'test/manual/first-week/*.test.ts',
     covers: ['docs/first-week.md', 'docs/{first-week,monitoring}', 'apps/wherry/src/life-cycle/remote-hosts'],
     isBundled: true,

@@ -18,7 +18,7 @@ export const networkSuites: readonly Suite[] = [
   {
     name: 'packets',
     level: 'all',
-    minutes: 5,
+    minutes: 3,
     files: 'test/network/packets/*.test.ts',
     covers: ['apps/{kube-proxy,cloud-controller-manager}', 'packages/{network-policy,service-rules}'],
   },

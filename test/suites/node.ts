@@ -8,7 +8,7 @@ export const nodeSuites: readonly Suite[] = [
   {
     name: 'kubelet',
     level: 'all',
-    minutes: 7,
+    minutes: 6,
     files: 'test/node/kubelet/*.test.ts',
     covers: ['apps/kubelet', 'packages/streaming'],
     ...onRuntime('docker'),
@@ -16,7 +16,7 @@ export const nodeSuites: readonly Suite[] = [
   {
     name: 'kubelet-containerd',
     level: 'all',
-    minutes: 6,
+    minutes: 4,
     files: 'test/node/kubelet/!(our-cli-*|local-devices|static-pods|shutdown).test.ts',
     covers: ['apps/kubelet/src/runtime', 'packages/grpc/src/cri'],
     ...onRuntime('containerd-2.1'),
@@ -42,7 +42,7 @@ export const nodeSuites: readonly Suite[] = [
   {
     name: 'runtime-hosts',
     level: 'all',
-    minutes: 4,
+    minutes: 3,
     files: 'test/node/runtimes/{cni,single-host}.test.ts',
     covers: ['apps/kubelet/src/network', 'packages/cni', 'apps/wherry/src/runtimes'],
     programs: [...containerd, 'openssl'],
@@ -50,7 +50,7 @@ export const nodeSuites: readonly Suite[] = [
   {
     name: 'registries',
     level: 'all',
-    minutes: 3,
+    minutes: 2,
     files: 'test/node/runtimes/registries.test.ts',
     covers: ['apps/wherry/src/runtimes', 'apps/kubelet/src/images'],
     programs: [...containerd, 'openssl', 'docker-registry'],
@@ -68,7 +68,7 @@ export const nodeSuites: readonly Suite[] = [
   {
     name: 'csi-crashes',
     level: 'all',
-    minutes: 3,
+    minutes: 2,
     files: 'test/node/plugins/csi-crashes.test.ts',
     covers: ['apps/kubelet/src/volumes/csi'],
     isBundled: true,
@@ -86,7 +86,7 @@ export const nodeSuites: readonly Suite[] = [
   {
     name: 'plugins-containerd',
     level: 'all',
-    minutes: 2,
+    minutes: 1,
     files: 'test/node/plugins/{csi-volumes,csi-manifest,device-plugin}.test.ts',
     covers: ['apps/kubelet/src/runtime/cri', 'examples/csi-loop'],
     ...onRuntime('containerd-2.1'),

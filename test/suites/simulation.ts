@@ -24,7 +24,7 @@ export const simulationSuites: readonly Suite[] = [
   {
     name: 'control-plane-seeds',
     level: 'all',
-    minutes: 4,
+    minutes: 2,
     files: 'test/sim/control-plane/*.test.ts',
     covers: [controlPlane, 'packages/scheduling'],
     withoutRoot: true,
@@ -57,7 +57,7 @@ export const simulationSuites: readonly Suite[] = [
   {
     name: 'store',
     level: 'all',
-    minutes: 6,
+    minutes: 3,
     files: 'test/store/*.test.ts',
     covers: [store, 'apps/apiserver/src/{storage,cache}', 'packages/client'],
     isBundled: true,

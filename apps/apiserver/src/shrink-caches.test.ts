@@ -9,14 +9,15 @@ test('old events and unused objects are freed every 75 seconds, until the apiser
   onTestFinished(() => void vi.useRealTimers());
   const hub = { dropOldEvents: vi.fn() };
   const stopping = new AbortController();
-  const limits = [parsedObjects, encodedObjects];
-  for (const limit of limits) limit.add({ used: false, size: 10, release: vi.fn() });
+  // Other test files use these caches too, so their total size tells nothing.
+  const release = vi.fn();
+  for (const limit of [parsedObjects, encodedObjects]) limit.add({ used: false, size: 10, release });
   shrinkCaches(hub, createLogger('test'), stopping.signal);
 
   await vi.advanceTimersByTimeAsync(74_999);
-  expect(limits.map(({ bytes }) => bytes)).toEqual([10, 10]);
+  expect(release).not.toHaveBeenCalled();
   await vi.advanceTimersByTimeAsync(1);
-  expect(limits.map(({ bytes }) => bytes)).toEqual([0, 0]);
+  expect(release).toHaveBeenCalledTimes(2);
 
   await vi.advanceTimersByTimeAsync(75_000);
   stopping.abort();

@@ -109,8 +109,6 @@ function checkNew(served: Served, object: KubeObject, name: string): void {
     const why = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
     throw conflict(groupResource(served), name, why);
   }
-  if ((object.metadata.name ?? '') === '')
-    throw badRequest(`the name of the object (${name} based on URL) was undeterminable: name must be provided`);
   delete object.metadata.resourceVersion;
 }
 

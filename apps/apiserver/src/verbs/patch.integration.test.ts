@@ -49,6 +49,34 @@ describe('a patch', () => {
     expect(await refused(`${maps}/missing`, type, body)).toEqual([404, 'configmaps "missing" not found']);
   });
 
+  test.each([
+    [merge, { metadata: null, data: { colour: 'blue' } }],
+    [strategic, { metadata: null, data: { colour: 'blue' } }],
+    [strategic, { metadata: { $patch: 'replace' } }],
+    [merge, { metadata: { name: '', labels: null } }],
+    [jsonPatch, [{ op: 'remove', path: '/metadata' }]],
+  ])('of type %s that removes the name is rejected, and changes nothing: %j', async (type, body) => {
+    const api = cluster.client.resource(configMaps);
+    const metadata = { generateName: 'kept-', namespace: 'default', labels: { a: 'b' }, finalizers: ['example.com/a'] };
+    const before = await api.create({ metadata });
+    const { name } = before.metadata;
+    expect(await refused(`${maps}/${name}`, type, body)).toEqual([
+      400,
+      `the name of the object (${name} based on URL) was undeterminable: name must be provided`,
+    ]);
+    expect(await api.get(name, { namespace: 'default' })).toEqual(before);
+  });
+
+  test.each([
+    ['status', { metadata: null }],
+    ['scale', { metadata: null, spec: { replicas: 7 } }],
+  ])('of the subresource %s that removes the name is rejected', async (subresource, body) => {
+    expect(await refused(`${deployments}/patched/${subresource}`, merge, body)).toEqual([
+      400,
+      expect.stringContaining('name must be provided'),
+    ]);
+  });
+
   test('whose result cannot be decoded is rejected, and the error quotes it', async () => {
     const [code, message] = await refused(`${deployments}/patched`, merge, { spec: { replicas: 'many' } });
     expect(code).toBe(422);

@@ -15,8 +15,6 @@ export async function update(context: RequestContext, registry: ServerRegistry, 
   const view = selectView(context, served);
   const { name, namespace, subresource } = context.info;
   const sent = await decodeObject(context, served);
-  if ((sent.metadata.name ?? '') === '')
-    throw badRequest(`the name of the object (${name} based on URL) was undeterminable: name must be provided`);
   checkNameAndNamespace(served, sent, name, namespace);
   const options = { ...writeOptionsOf(context), subresource, whole: true };
   const key = cacheKey(served, namespace, name);
@@ -34,12 +32,14 @@ export async function update(context: RequestContext, registry: ServerRegistry, 
 }
 
 /**
- * Checks that the object in the body has the name and namespace of the URL, and sets them if they are missing.
- * @throws {StatusError} 400 if they differ
+ * Checks that the object in the body has the name and namespace of the URL, and sets a missing namespace.
+ * @throws {StatusError} 400 if they differ, or if the name is missing
  */
 export function checkNameAndNamespace(served: Served, object: KubeObject, name: string, namespace: string): void {
   const meta = object.metadata;
-  if ((meta.name ?? '') === '') meta.name = name;
+  // A patch that removes the name has usually removed all metadata, by mistake.
+  if ((meta.name ?? '') === '')
+    throw badRequest(`the name of the object (${name} based on URL) was undeterminable: name must be provided`);
   if (meta.name !== name) {
     throw badRequest(`the name of the object (${meta.name}) does not match the name on the URL (${name})`);
   }

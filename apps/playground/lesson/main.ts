@@ -12,14 +12,14 @@ import { startThreadCluster } from './thread-cluster.ts';
 import { verifyLesson } from './verify.ts';
 
 /** Each source is the path of a file, or a link. */
-type Request = { readonly verify: readonly string[] } | { readonly open: string | undefined; readonly port: number };
+type Request = { readonly verify: readonly string[] } | { readonly open?: string; readonly port: number };
 
 const request = JSON.parse(process.argv[2] ?? '') as Request;
 // The command closes the input when it ends, so this program never outlives it.
 process.stdin.once('close', () => process.exit(1)).resume();
 try {
-  if ('open' in request) await open(request.open, request.port);
-  else process.exit((await verifyAll(request.verify)) ? 0 : 1);
+  if ('verify' in request) process.exit((await verifyAll(request.verify)) ? 0 : 1);
+  else await open(request.open, request.port);
 } catch (error) {
   const { code, message } = error as NodeJS.ErrnoException;
   console.error(

@@ -106,3 +106,11 @@ test('open serves the playground with a link to the lesson, which verify accepts
   await expect(fetch(link)).rejects.toThrow('fetch failed');
   expect(await verify({}, link)).toMatchObject({ code: 0 });
 });
+
+test('open without an argument serves the list of lessons', async () => {
+  const child = spawn(wherry, ['lesson', 'open', '--port=0', '--no-browser'], { cwd: folder });
+  onTestFinished(() => void child.kill());
+  const outputs = [child.stdout, child.stderr].map((input) => once(createInterface({ input }), 'line'));
+  const [line] = await Promise.race(outputs);
+  expect(line).toMatch(/^The playground is at http:\/\/127\.0\.0\.1:\d+\/#\/lessons$/);
+});

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { userFacingCommand } from '@wherry/bundle/program-path';
+import { throughNpx } from '@wherry/bundle/typed-command';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkoutRoot } from '../harness/programs.ts';
 import { run } from '../harness/run.ts';
@@ -29,7 +29,7 @@ test('the printed command runs the installed package, and asks no registry for a
     npm_config_cache: join(cwd, 'cache'),
     npm_config_update_notifier: 'false',
   };
-  const command = `${userFacingCommand('file:///node_modules/wherry/wherry.mjs')} version --client`;
+  const command = `${throughNpx} version --client`;
   mkdirSync(join(cwd, 'node_modules/.bin'), { recursive: true });
   await run('sh', ['-c', command], { cwd, env });
   expect(requested).toEqual([]);

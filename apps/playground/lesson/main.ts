@@ -5,7 +5,8 @@ import { readLessonFile } from '@wherry/dashboard/page/lessons/format/lesson-fil
 import { foreignId } from '@wherry/dashboard/page/lessons/format/lesson.ts';
 import { packLink, readLessonLink } from '@wherry/dashboard/page/lessons/format/link.ts';
 import { parseLesson } from '@wherry/dashboard/page/lessons/format/parse-lesson.ts';
-import { fileErrorReason } from '@wherry/command-line';
+import { fileErrorReason } from '@wherry/command-line/errors';
+import { explainOwnError } from '@wherry/command-line/explain-error';
 import { serve } from '../src/build/serve.ts';
 import { readPlayground } from './playground-files.ts';
 import { startThreadCluster } from './thread-cluster.ts';
@@ -21,10 +22,7 @@ try {
   if ('verify' in request) process.exit((await verifyAll(request.verify)) ? 0 : 1);
   else await open(request.open, request.port);
 } catch (error) {
-  const { code, message } = error as NodeJS.ErrnoException;
-  console.error(
-    printable(`error: ${code === 'EADDRINUSE' ? 'the port is in use. Choose another one with --port' : message}`),
-  );
+  process.stderr.write(printable(explainOwnError(error, request)));
   process.exit(1);
 }
 

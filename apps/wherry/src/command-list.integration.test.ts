@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineCommand } from '@wherry/command-line';
@@ -54,4 +55,10 @@ test("the help lists Wherry's own commands in four groups, and then those of kub
   const names = groups.map((group) => group.match(/(?<=^ {2})\S+/gm));
   expect(names.slice(0, 4).flat()).toEqual(clusterCommands.map(({ name }) => name));
   expect(new Set(names.slice(4).flat())).toEqual(new Set(kubectlCommands.map(({ name }) => name)));
+});
+
+test('completion offers the names of the add-ons', async () => {
+  const { out } = await runCommand(['completion', 'bash'], { folder, env: {} });
+  const ask = 'COMP_WORDS=(wherry addon enable d); COMP_CWORD=3; _wherry; echo "${COMPREPLY[@]}"';
+  expect(execFileSync('bash', ['--norc'], { input: `${out}\n${ask}`, encoding: 'utf8' })).toBe('dns dashboard\n');
 });

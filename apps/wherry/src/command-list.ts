@@ -1,4 +1,4 @@
-import type { CommandEntry, Io } from '@wherry/command-line';
+import type { CommandEntry, CommandSpec, Io } from '@wherry/command-line';
 import { kubectlCommands } from '@wherry/kubectl';
 import { diagnosisGroup, explainCommands, simulateEntry, withHistory } from '@wherry/api-commands';
 
@@ -10,7 +10,7 @@ const localCommands: readonly UngroupedEntry[] = [
     summary: 'Start a cluster with simulated nodes and its dashboard, without root or containers',
     load: async () => (await import('./commands/launch/play-command.ts')).playCommand,
   },
-  simulateEntry,
+  withApi(simulateEntry),
   {
     name: 'lesson',
     summary: 'Open or verify a lesson in Markdown, on a simulated cluster with a simulated shell',
@@ -185,7 +185,7 @@ const diagnosisCommands: readonly UngroupedEntry[] = [
     summary: 'Open the dashboard of the cluster in a web browser',
     load: async () => (await import('./commands/launch/dashboard-command.ts')).dashboardCommand,
   },
-  ...explainCommands,
+  ...explainCommands.map(withApi),
   {
     name: 'rehearse',
     summary: 'Show what a lost node, a drain or a manifest would do, on a simulated copy of the cluster',
@@ -209,6 +209,13 @@ export const wherryCommands: readonly CommandEntry[] = [
 
 function inGroup(group: string, entries: readonly UngroupedEntry[]): CommandEntry[] {
   return entries.map((entry) => ({ ...entry, group, defaultKubeconfig }));
+}
+
+/** The playground has these commands too, so they do not declare their need themselves. */
+function withApi(entry: CommandEntry): CommandEntry {
+  const load = async (): Promise<CommandSpec> =>
+    (await import('./commands/needs/define.ts')).withNeedsOfAll(await entry.load(), ['api']);
+  return { ...entry, load };
 }
 
 function withVolumeMoves(entry: CommandEntry): CommandEntry {

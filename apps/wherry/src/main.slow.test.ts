@@ -87,3 +87,7 @@ test('a long output is written completely before the process exits', async () =>
   const { out } = await wherry('create', 'configmap', 'x', `--from-file=${file}`, '--dry-run=client', '-o', 'json');
   expect(JSON.parse(out)).toMatchObject({ data: { long: text } });
 });
+
+test('--version prints the version of the program', async () => {
+  expect(await wherry('--version')).toEqual(await wherry('version', '--client'));
+});

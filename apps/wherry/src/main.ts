@@ -1,4 +1,6 @@
 import process from 'node:process';
+import { replacementForWherry } from '@wherry/bundle/typed-command';
+import { explainError } from '@wherry/command-line/explain-error';
 import { runProgram } from '@wherry/command-line/program';
 import { wherryCommands } from './command-list.ts';
 
@@ -16,12 +18,23 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     setTimeout(() => process.exit(), 1000).unref();
   });
 }
-process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (error.code === 'EPIPE') process.exit(141);
-  throw error;
+let outlivesReader = false;
+for (const stream of [process.stdout, process.stderr]) {
+  stream.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE') throw error;
+    if (!outlivesReader) process.exit(141);
+  });
+}
+process.on('uncaughtException', (error) => {
+  process.stderr.write(explainError(error, 'wherry').text);
+  process.exit(1);
 });
 
-const code = await runProgram(process.argv.slice(2), wherryCommands, {
+const argv = process.argv.slice(2);
+const asksForVersion = argv.length === 1 && argv[0] === '--version';
+const typedName = replacementForWherry();
+
+const code = await runProgram(asksForVersion ? ['version', '--client'] : argv, wherryCommands, {
   stdin: process.stdin,
   stdout: process.stdout,
   stderr: process.stderr,
@@ -30,6 +43,10 @@ const code = await runProgram(process.argv.slice(2), wherryCommands, {
   signal: stop.signal,
   executablePath: async () => (await import('@wherry/bundle/program-path')).launcherPath(),
   lookUpHost: async (name: string) => (await import('node:dns/promises')).lookup(name, { all: true }),
+  outliveReader: () => {
+    outlivesReader = true;
+  },
+  ...(typedName === undefined ? {} : { typedName }),
   now: () => new Date(),
 });
 process.exitCode ??= code;

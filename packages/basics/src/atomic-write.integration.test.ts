@@ -23,6 +23,11 @@ describe.each([writeFileAtomically, writeFileAtomicallySync].map((write) => ({ n
       expect(readdirSync(folder)).toEqual(['file']);
     });
 
+    test('an error names the file, and not the temporary one', async () => {
+      const path = join(folder, 'missing/file');
+      await expect(write(path, 'text')).rejects.toThrow(`ENOENT: no such file or directory, open '${path}'`);
+    });
+
     test('leaves no temporary file after a failure', async () => {
       mkdirSync(join(folder, 'folder'));
       await expect(write(join(folder, 'folder'), 'text')).rejects.toThrow('EISDIR');

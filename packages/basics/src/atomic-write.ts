@@ -1,5 +1,15 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { closeSync, fchmodSync, fchownSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fchmodSync,
+  fchownSync,
+  fsyncSync,
+  openSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
@@ -22,7 +32,9 @@ export async function writeFileAtomically(
   { mode = 0o600, owner }: AtomicWriteOptions = {},
 ): Promise<void> {
   const temporary = temporaryPath(path);
-  const file = await open(temporary, 'wx', 0o600);
+  const file = await open(temporary, 'wx', 0o600).catch((error: unknown) => {
+    throw namingTarget(error, temporary, path);
+  });
   try {
     try {
       await writeFile(file, content);
@@ -35,7 +47,7 @@ export async function writeFileAtomically(
     await rename(temporary, path);
   } catch (error) {
     await rm(temporary, { force: true });
-    throw error;
+    throw namingTarget(error, temporary, path);
   }
   await flushFolder(dirname(path));
 }
@@ -47,8 +59,8 @@ export function writeFileAtomicallySync(
   { mode = 0o600, owner }: AtomicWriteOptions = {},
 ): void {
   const temporary = temporaryPath(path);
-  const file = openSync(temporary, 'wx', 0o600);
   try {
+    const file = openSync(temporary, 'wx', 0o600);
     try {
       writeFileSync(file, content);
       if (owner !== undefined) fchownSync(file, owner.uid, owner.gid);
@@ -59,10 +71,18 @@ export function writeFileAtomicallySync(
     }
     renameSync(temporary, path);
   } catch (error) {
-    rmSync(temporary, { force: true });
-    throw error;
+    if (existsSync(temporary)) rmSync(temporary);
+    throw namingTarget(error, temporary, path);
   }
   flushFolderSync(dirname(path));
+}
+
+/** Makes a system error name the file that the caller knows. Node names the temporary one, or after `write` none. */
+function namingTarget(error: unknown, temporary: string, path: string): unknown {
+  if (!(error instanceof Error)) return error;
+  error.message = error.message.replace(`'${temporary}' -> `, '').replace(temporary, () => path);
+  if (/^E[A-Z]+: .*, (write|fsync)$/.test(error.message)) error.message += ` '${path}'`;
+  return error;
 }
 
 /** Removes a file if it exists. It does not return after a power cut. The folder must exist. */

@@ -7,16 +7,6 @@ import { fileURLToPath } from 'node:url';
  */
 export const isBundle = import.meta.url.endsWith('.mjs');
 
-/**
- * Returns the command with which users run this installation, such as `npx --offline wherry`.
- * @param url URL of any module of the installation
- */
-export function userFacingCommand(url: string = import.meta.url): string {
-  if (!url.endsWith('.mjs')) return 'apps/wherry/bin/wherry';
-  // Outside the project, npx would otherwise download the name from npm's registry, where it is not Wherry's.
-  return url.includes('/node_modules/') ? 'npx --offline wherry' : 'wherry';
-}
-
 /** Main files of the programs that are not an app of their own. */
 const mainFiles: Readonly<Record<string, string>> = {
   envtest: 'standalone/src/envtest/main.ts',

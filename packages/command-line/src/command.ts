@@ -12,6 +12,8 @@ export interface Invocation<F extends Flags = Flags> {
   readonly argsBeforeDash: number;
   /** Full name of the command, such as `wherry rollout status`. */
   readonly path: string;
+  /** The words after the program's name, as the user has typed them. */
+  readonly argv: readonly string[];
   readonly io: Io;
   readonly session: Session;
   out(text: string): void;
@@ -30,6 +32,10 @@ export interface CommandSpec {
   readonly description?: string;
   readonly examples?: string;
   readonly flags: Flags;
+  /** The words that shell completion offers as arguments, in place of files. */
+  readonly argumentChoices?: readonly string[];
+  /** Rejects a wrong command line before `run`, without a look at the host or the cluster. */
+  readonly checkArguments?: (invocation: Invocation) => void;
   readonly run?: (invocation: Invocation) => Promise<void>;
   readonly subcommands?: readonly CommandSpec[];
 }
@@ -49,14 +55,15 @@ export interface CommandEntry {
   readonly defaultKubeconfig?: (env: Io['env']) => Promise<string>;
 }
 
-interface TypedCommand<F extends Flags> extends Omit<CommandSpec, 'flags' | 'run'> {
+export interface TypedCommand<F extends Flags> extends Omit<CommandSpec, 'flags' | 'checkArguments' | 'run'> {
   readonly flags: F;
+  readonly checkArguments?: (invocation: Invocation<F>) => void;
   readonly run: (invocation: Invocation<F>) => Promise<void>;
 }
 
 /** Defines a command. The parameter types of its `run` function follow from its flags. */
 export function defineCommand<F extends Flags>(spec: TypedCommand<F>): CommandSpec {
-  return { ...spec, run: (invocation) => spec.run(invocation as unknown as Invocation<F>) };
+  return spec as unknown as CommandSpec;
 }
 
 export function subcommandNamed({ subcommands }: CommandSpec, word: string): CommandSpec | undefined {

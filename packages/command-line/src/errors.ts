@@ -1,5 +1,4 @@
 import type { Status } from '@wherry/apimachinery';
-import { joinHostPort } from '@wherry/basics/ip';
 
 /** Error that is printed as `error: <message>`. The process exits with `exitCode`. */
 export class CliError extends Error {
@@ -70,79 +69,4 @@ export function addSourceToError(error: unknown, verb: string, source: string): 
 
 export function isStatusReason(error: unknown, reason: string): boolean {
   return statusOf(error)?.reason === reason;
-}
-
-/** Returns kubectl's message for an error, and the exit code. */
-export function explainError(error: unknown, usageOf: string): { text: string; exitCode: number } {
-  if (error instanceof SilentExit) return { text: '', exitCode: error.exitCode };
-  if (error instanceof MultipleErrors) {
-    return { text: error.errors.map((e) => explainListedError(e, usageOf)).join(''), exitCode: 1 };
-  }
-  if (error instanceof UsageError) {
-    return { text: `error: ${error.message}\nSee '${usageOf} --help' for usage.\n`, exitCode: error.exitCode };
-  }
-  if (error instanceof UnprefixedError) return { text: `${error.message}\n`, exitCode: 1 };
-  if (error instanceof CliError) return { text: `error: ${error.message}\n`, exitCode: error.exitCode };
-  const status = statusOf(error);
-  if (status) return { text: `${explainStatus(status)}\n`, exitCode: 1 };
-  return { text: `${explainFailure(error)}\n`, exitCode: 1 };
-}
-
-/**
- * Returns the message for one of several errors. As in kubectl, "Invalid" errors are then not split into their fields.
- */
-function explainListedError(error: unknown, usageOf: string): string {
-  const status = statusOf(error);
-  if (error instanceof CliError && !(error instanceof UsageError)) return `${error.message}\n`;
-  if (status?.reason !== 'Invalid') return explainError(error, usageOf).text;
-  return `Error from server (Invalid): ${status.message ?? ''}\n`;
-}
-
-export function explainStatus(status: Status): string {
-  const message = status.message ?? '';
-  if (status.reason === 'Invalid') return explainInvalid(status);
-  if (status.reason === 'Unauthorized') return `error: You must be logged in to the server (${message})`;
-  return status.reason ? `Error from server (${status.reason}): ${message}` : `Error from server: ${message}`;
-}
-
-function explainInvalid(status: Status): string {
-  const {
-    kind,
-    name,
-    causes = [],
-  } = (status.details ?? {}) as {
-    kind?: string;
-    name?: string;
-    causes?: { field?: string; message?: string }[];
-  };
-  const subject =
-    !kind && !name ? 'The request is invalid' : `The ${kind ?? ''} ${JSON.stringify(name ?? '')} is invalid`;
-  const lines = [...new Set(causes.map((c) => (c.field ? `${c.field}: ${c.message}` : `${c.message}`)))];
-  if (lines.length === 0) return !kind && !name && status.message ? `${subject}: ${status.message}` : subject;
-  return lines.length === 1 ? `${subject}: ${lines[0]}` : `${subject}: \n${lines.map((l) => `* ${l}`).join('\n')}`;
-}
-
-function explainFailure(error: unknown): string {
-  const root = rootCause(error);
-  const code = 'code' in root && typeof root.code === 'string' ? root.code : '';
-  if (code === 'ECONNREFUSED') {
-    const { address, port } = root as { address?: string; port?: number };
-    const server = address === undefined || port === undefined ? 'server' : joinHostPort(address, port);
-    return `The connection to the server ${server} was refused - did you specify the right host or port?`;
-  }
-  const unreachable = ['ENOTFOUND', 'EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT', 'ECONNRESET', 'EAI_AGAIN'];
-  if (unreachable.includes(code) || /CERT|SSL|TLS|SELF_SIGNED/.test(code) || code.startsWith('UND_ERR')) {
-    return `Unable to connect to the server: ${root.message}`;
-  }
-  return `error: ${root.message}`;
-}
-
-function rootCause(error: unknown): Error {
-  let at = error;
-  for (let depth = 0; depth < 8; depth++) {
-    if (at instanceof AggregateError && at.errors.length > 0) at = at.errors[0];
-    else if (at instanceof Error && at.cause instanceof Error) at = at.cause;
-    else break;
-  }
-  return at instanceof Error ? at : new Error(String(at));
 }

@@ -50,7 +50,8 @@ export function commandHelp(spec: CommandSpec, path: string): string {
 export function withTypedName(text: string, entries: readonly CommandEntry[], { typedName }: Io): string {
   if (typedName === undefined) return text;
   const nextWords = ['options', '<command>', '[flags]', ...entries.map(({ name }) => name)];
-  return text.replace(/(?<![\w./=-])wherry(?= ([\w<>[\]-]+))/g, (name, next: string) =>
+  // In `node exec NODE -- wherry` and `npx --offline wherry`, the name is right as it is.
+  return text.replace(/(?<![\w./=-]|-- |--offline )wherry(?= ([\w<>[\]-]+))/g, (name, next: string) =>
     nextWords.includes(next) ? typedName : name,
   );
 }

@@ -21,6 +21,8 @@ export interface Io {
   readonly executablePath?: () => Promise<string>;
   /** Resolves a name as `dns.lookup` does. The playground and most tests have no resolver. */
   readonly lookUpHost?: ((name: string) => Promise<readonly { address: string }[]>) | undefined;
+  /** Lets the command go on if the reader of its output ends, as `head` does. By default, the process then exits. */
+  readonly outliveReader?: () => void;
   now(): Date;
 }
 

@@ -1,6 +1,7 @@
 import { Command, Option } from 'commander';
 import { type CommandEntry, type CommandSpec, type Invocation, subcommandNamed } from './command.ts';
-import { CliError, explainError, UsageError } from './errors.ts';
+import { CliError, UsageError } from './errors.ts';
+import { explainError } from './explain-error.ts';
 import { firstOperand, FlagError, type Flags, type SplitArguments, parseFlagValue, splitArguments } from './flags.ts';
 import { globalFlags } from './global-flags.ts';
 import { commandHelp, flagsHelp, programHelp, withTypedName } from './help.ts';
@@ -16,6 +17,7 @@ import { Session } from './session.ts';
 export async function runProgram(argv: readonly string[], entries: readonly CommandEntry[], io: Io): Promise<number> {
   let path = 'wherry';
   let session: Session | undefined;
+  let flagValues: Invocation['flags'] = {};
   try {
     const at = firstOperand(argv, globalFlags);
     const name = argv[at];
@@ -47,13 +49,19 @@ export async function runProgram(argv: readonly string[], entries: readonly Comm
     const connection = { ...parseGlobalFlags(split, flags), pluginPolicy: kuberc?.pluginPolicy };
     session = new Session(connection, io, entry.defaultKubeconfig);
     const { deferredErrors } = session;
-    await dispatch(found.spec, found.path, flags, split, { io, session, path, commands: entries }).catch(
-      (error: unknown) => deferredErrors.push(error),
-    );
+    const context = { io, session, path, argv, commands: entries };
+    await dispatch(found.path, flags, split, context, async (invocation) => {
+      flagValues = invocation.flags;
+      found.spec.checkArguments?.(invocation);
+      await found.spec.run?.(invocation);
+    }).catch((error: unknown) => deferredErrors.push(error));
     session.finish();
     return 0;
   } catch (error) {
-    const { text, exitCode } = explainError(error instanceof FlagError ? new UsageError(error.message) : error, path);
+    // After Ctrl+C, the work that it has ended is no news.
+    if (io.signal.aborted && error instanceof Error && error.name === 'AbortError') return 130;
+    const shown = error instanceof FlagError ? new UsageError(error.message) : error;
+    const { text, exitCode } = explainError(shown, path, flagValues);
     if (text) io.stderr.write(withTypedName(text, entries, io));
     return exitCode;
   } finally {
@@ -85,14 +93,14 @@ function parseGlobalFlags(split: SplitArguments, flags: Flags): Record<string, u
   return values;
 }
 
-type CommandContext = Pick<Invocation, 'io' | 'session' | 'path' | 'commands'>;
+type CommandContext = Pick<Invocation, 'io' | 'session' | 'path' | 'argv' | 'commands'>;
 
 async function dispatch(
-  spec: CommandSpec,
   names: readonly string[],
   flags: Flags,
   split: SplitArguments,
   context: CommandContext,
+  run: (invocation: Invocation) => Promise<void>,
 ): Promise<void> {
   const program = new Command('wherry').exitOverride();
   let command = program;
@@ -110,7 +118,7 @@ async function dispatch(
     command.addOption(option);
   }
   command.argument('[operands...]').action(async (args: string[], values: Record<string, unknown>) => {
-    await spec.run?.({
+    await run({
       flags: values,
       changed: (name) => changed.has(name),
       args,

@@ -87,5 +87,5 @@ test('a missing permission is a finding', async () => {
 test('the report is printed although the disk of the JUnit file is full', async () => {
   const { code, stdout, stderr } = await check(['--plan=none', '--junit=/dev/full'], operator('orders'));
   expect([code, stdout]).toEqual([1, '\nThe scenario works without faults.\n']);
-  expect(stderr).toContain('error: cannot write the JUnit report: ENOSPC');
+  expect(stderr).toContain('error: cannot write the JUnit report: cannot write a file: no space left on device');
 });

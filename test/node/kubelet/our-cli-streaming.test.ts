@@ -220,7 +220,7 @@ test('image load reports a missing image, node or archive', async () => {
     [['nothing:1'], 'error: the local Docker engine has no image nothing:1; build or pull it first\n'],
     [[node.image, '--nodes=node,other'], 'error: no such node: other\n'],
     [['-f', 'layer'], 'error: layer: this is not an image archive: tar contents corrupted\n'],
-    [['-f', 'missing'], "error: missing: ENOENT: no such file or directory, open '"],
+    [['-f', 'missing'], 'error: missing: cannot open '],
   ] as const;
   for (const [args, message] of errors) {
     const { code, err } = await run(['image', 'load', ...args]);

@@ -1,5 +1,6 @@
 import { createInterface } from 'node:readline';
 import { once } from 'node:events';
+import { explainOwnError } from '@wherry/command-line/explain-error';
 import { startPlayground, type PlayOptions } from './start-playground.ts';
 
 // `wherry play` starts this program with its options as JSON. The program answers with one line of JSON, and runs until
@@ -10,13 +11,14 @@ const stopped = Promise.race([
 ]);
 // The command may be gone before the answer is written.
 process.stdout.on('error', () => undefined);
+const options = JSON.parse(process.argv[2] ?? '') as PlayOptions;
 try {
-  await using playground = await startPlayground(JSON.parse(process.argv[2] ?? '') as PlayOptions);
+  await using playground = await startPlayground(options);
   const { config, kubeconfig, runsPrograms, ingressUrl } = playground;
   process.stdout.write(`${JSON.stringify({ config, kubeconfig, runsPrograms, ingressUrl })}\n`);
   await stopped;
 } catch (error) {
-  process.stdout.write(`${JSON.stringify({ error: (error as Error).message })}\n`);
+  process.stdout.write(`${JSON.stringify({ error: explainOwnError(error, { port: options.port }) })}\n`);
   process.exitCode = 1;
 }
 process.stdin.destroy();

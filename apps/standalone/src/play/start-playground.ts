@@ -2,6 +2,7 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nodes } from '@wherry/api';
 import type { ClientConfig } from '@wherry/client';
+import { isBug } from '@wherry/command-line/explain-error';
 import { describeLostKeys, findLostKeys } from '@wherry/pki/cluster-keys';
 import { laptopCapacity as capacity, volumesFolder } from '../cluster/run-nodes.ts';
 import { InputFileError } from '../runtime/pod-runtime.ts';
@@ -54,6 +55,7 @@ export async function startPlayground(options: PlayOptions): Promise<Playground>
     nodes: { count: options.nodes, capacity },
   } as const;
   const cluster = await startClusterWith(clusterOptions, { interactive }).catch((error: unknown) => {
+    if (isBug(error)) throw error;
     throw new Error(explainStartError(error, options), { cause: error });
   });
   try {
@@ -103,13 +105,12 @@ async function removeOtherNodes({ client, nodes: { names } }: Cluster): Promise<
   }
 }
 
-function explainStartError(error: unknown, { port, dataDir }: PlayOptions): string {
+function explainStartError(error: unknown, { dataDir }: PlayOptions): string {
   if (error instanceof InputFileError || error instanceof IngressPortError) return error.message;
   const causes: NodeJS.ErrnoException[] = [];
   for (let at = error; at instanceof Error && causes.length < 8; at = at.cause) causes.push(at);
   const has = (code: string): boolean => causes.some((one) => one.code === code);
   const message = causes.at(-1)?.message.split('\n')[0] ?? String(error);
-  if (has('EADDRINUSE')) return `the port ${port} is in use. Choose another one with --port`;
   if (causes.some(({ syscall }) => syscall === 'listen') || dataDir === undefined) return message;
   if (has('LEVEL_LOCKED'))
     return `another cluster is using the data folder ${dataDir}. Stop it, or choose another folder`;

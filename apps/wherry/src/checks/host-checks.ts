@@ -1,5 +1,5 @@
 import { familyOf } from '@wherry/basics';
-import { CliError, statusOf } from '@wherry/command-line';
+import { CliError } from '@wherry/command-line';
 import { isClusterAddress } from '../config/cluster-configuration.ts';
 import type { Host } from '../config/host.ts';
 import type { Finding } from '../host/finding.ts';
@@ -10,16 +10,6 @@ import { listAddresses, type NodeAddresses } from '../host/network/node-addresse
 export function failOnProblems(problems: readonly string[]): void {
   if (problems.length === 1) throw new CliError(problems[0] as string);
   if (problems.length > 1) throw new CliError(problems.map((problem) => `\n  - ${problem}`).join(''));
-}
-
-/** Converts errors to command-line errors, which are printed without a stack trace. */
-export async function withPlainErrors<T>(work: () => Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } catch (error) {
-    if (error instanceof CliError || statusOf(error) !== undefined || !(error instanceof Error)) throw error;
-    throw new CliError(error.message);
-  }
 }
 
 /** Returns the fatal findings that are not ignored, with their suggested fixes. */

@@ -2,7 +2,9 @@ import { string, type Invocation, UsageError, duration, list, bool } from '@wher
 import { storeTimeoutMs } from '../config/control-plane.ts';
 import type { NetworkFlags } from '../config/network-flags.ts';
 import { toSocketUrl } from '../host/choose-runtime.ts';
+import { wherryContext } from '../host/kubeconfigs/kubeconfigs.ts';
 import { dockerConfigurationPath } from '../host/paths.ts';
+import type { Need } from './needs/needs.ts';
 
 export const homeFlag = {
   home: string('Directory of the cluster, if "up", "init" or "join" was run with --home'),
@@ -16,6 +18,24 @@ export function requireArguments<const N extends readonly string[]>(
   if (args.length < names.length) throw new UsageError(`${names[args.length]} is not provided`);
   if (args.length > names.length) throw new UsageError(`unexpected argument ${JSON.stringify(args[names.length])}`);
   return args.slice() as { [K in keyof N]: string };
+}
+
+/** Returns the `checkArguments` of a command that has exactly these arguments. */
+export function exactArguments(...names: string[]): (invocation: Pick<Invocation, 'args'>) => void {
+  return (invocation) => void requireArguments(invocation, names);
+}
+
+export const noArguments: ReturnType<typeof exactArguments> = exactArguments();
+
+/**
+ * For the commands that create and remove a cluster. They must not work on this host's cluster if the user means another.
+ * @param advice how to choose another cluster or host
+ */
+export function rejectOtherTarget({ args, session }: Pick<Invocation, 'args' | 'session'>, advice: string): void {
+  const { namespace, context = wherryContext } = session.flags;
+  if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}; ${advice}`);
+  if (namespace !== undefined) throw new UsageError(`-n is short for --namespace, which selects no cluster; ${advice}`);
+  if (context !== wherryContext) throw new UsageError(`--context selects no cluster for this command; ${advice}`);
 }
 
 /** The flags that `up` and `init` share. */
@@ -50,6 +70,11 @@ export const etcdConnectionFlags = {
   home: string('Directory of the cluster, if "up", "init" or "join" was run with --home'),
   'command-timeout': duration('Timeout of each request', storeTimeoutMs),
 };
+
+/** Returns the needs of a command with `etcdConnectionFlags`. With its own certificates, it can reach any store. */
+export function storeNeeds({ flags }: Pick<Invocation<typeof etcdConnectionFlags>, 'flags'>): Need[] {
+  return flags.cacert && flags.cert && flags.key ? [] : ['control-plane', 'host-files'];
+}
 
 export const runtimeFlags = {
   'container-runtime': string(

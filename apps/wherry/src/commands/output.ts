@@ -1,6 +1,17 @@
 import { createInterface } from 'node:readline/promises';
-import { CliError, type Flag, alignColumns, string, tableLayout, UsageError, type Io } from '@wherry/command-line';
+import {
+  CliError,
+  type Flag,
+  alignColumns,
+  SilentExit,
+  string,
+  tableLayout,
+  UsageError,
+  type Io,
+} from '@wherry/command-line';
 import type { EtcdId } from '@wherry/store/etcd-proto';
+
+const interruptedCode = 130;
 
 export interface OutputTable {
   columns: readonly string[];
@@ -58,22 +69,28 @@ export async function confirm(io: Io, command: string, question: string, remedy:
     throw new CliError(`cannot prompt for confirmation, because standard input is not a terminal; ${remedy}`);
   const lines = createInterface({ input: io.stdin, output: io.stderr });
   try {
-    const answer = await lines.question(`${question} [y/N]: `);
+    const answer = await lines.question(`${question} [y/N]: `).catch((error: Error) => {
+      // Ctrl+C and Ctrl+D end the question.
+      if (error.name !== 'AbortError') throw error;
+      io.stderr.write('\n');
+      throw new SilentExit(interruptedCode);
+    });
     if (!/^y(es)?$/i.test(answer.trim())) throw new CliError(`${command} canceled; nothing was changed`);
   } finally {
     lines.close();
   }
 }
 
-/** Reads a line from the terminal without showing it. The result is empty after Ctrl+C and Ctrl+D. */
+/** Reads a line from the terminal without showing it. @throws {SilentExit} after Ctrl+C and Ctrl+D */
 export async function askForSecret({ stdin, stderr, signal }: Io, prompt: string): Promise<string> {
   // Without an output, readline edits the line and shows nothing.
   const lines = createInterface({ input: stdin, terminal: true, historySize: 0, signal });
   stderr.write(prompt);
-  const answer = await new Promise<string>((resolve) => {
-    lines.once('line', resolve).once('close', () => resolve(''));
+  const answer = await new Promise<string | undefined>((resolve) => {
+    lines.once('line', resolve).once('close', () => resolve(undefined));
   });
   lines.close();
   stderr.write('\n');
+  if (answer === undefined) throw new SilentExit(interruptedCode);
   return answer;
 }

@@ -58,11 +58,13 @@ export function findCompleteHost(paths: ClusterPaths): Host | undefined {
   return host?.complete ? host : undefined;
 }
 
-/** Returns this host, always with an address. @throws {CliError} if it has no cluster */
+/** Returns this host, always with an address. @throws {CliError} if its setup is incomplete */
 export function requireHost(paths: ClusterPaths): Host {
   const host = findCompleteHost(paths);
   if (host === undefined)
-    throw new CliError('this host does not belong to a cluster; run "wherry up", "wherry init" or "wherry join" first');
+    throw new CliError(
+      'this host does not belong to a cluster yet; to complete its setup, run "wherry up", "wherry init" or "wherry join" again',
+    );
   return setupOf(host).keepsAddress ? host : { ...host, ...chooseAddresses(host.cluster.networking) };
 }
 

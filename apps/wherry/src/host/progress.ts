@@ -1,4 +1,5 @@
 import type { Io } from '@wherry/command-line';
+import { describeSystemErrors } from '@wherry/command-line/system-errors';
 
 const updateEveryMs = 10_000;
 
@@ -49,7 +50,7 @@ export class Progress {
   warn(message: string): void {
     // On a terminal, the line may hold the title of a running step.
     if (this.#out.isTTY) this.#out.write('\r\x1b[2K');
-    this.#out.write(`  warn ${message}\n`);
+    this.#out.write(`  warn ${describeSystemErrors(message)}\n`);
   }
 }
 

@@ -4,6 +4,7 @@ const gib = 1 << 30;
 
 export const healthyHost: HostFacts = {
   root: true,
+  hasCluster: false,
   capabilities: (1n << 41n) - 1n,
   kernel: '6.1.0-40-amd64',
   sysctls: {

@@ -26,6 +26,8 @@ const flags = {
   output: string('Output format. One of: (json). Prints one JSON object for each step.', '', { short: 'o' }),
 };
 
+const oneObjectMessage = 'name exactly one object as TYPE/NAME, such as deployment/web';
+
 export const traceCommand: CommandSpec = defineCommand({
   name: 'trace',
   summary: 'Show who created or changed an object, which components reacted, and how long each step took',
@@ -47,14 +49,18 @@ wherry trace deployment/web --watch=false
 # Wait for an object that somebody is going to create
 wherry trace job/report --wait`,
   flags,
-  run: async (invocation) => {
-    const { io, session, args, flags: given } = invocation;
+  checkArguments: ({ args, flags: given }) => {
+    if (args.length === 0) throw new UsageError(oneObjectMessage);
     if (given.output !== '' && given.output !== 'json')
       throw new UsageError(`unable to match a printer suitable for the output format ${given.output}`);
     if (given.wait && !given.watch) throw new UsageError('--wait needs --watch');
+  },
+  run: async (invocation) => {
+    const { io, session, args, flags: given, err } = invocation;
     const target = await findTarget(invocation, args);
     // The apiserver's message for a missing object.
     if (!given.wait || (await getObjectIfExists(session, target)) !== undefined) await getObject(session, target);
+    else err(`Waiting until ${target.resource.singular} ${target.name} is created. Press Ctrl+C to stop.\n`);
     const stop = new AbortController();
     const signal = AbortSignal.any([stop.signal, io.signal]);
     try {
@@ -70,8 +76,7 @@ wherry trace job/report --wait`,
 async function findTarget({ session, io }: Invocation, args: readonly string[]): Promise<ResourceInfo> {
   const targets = await resolveTargets(session, io, { args, verb: 'trace' });
   const [target, ...others] = targets.kind === 'objects' ? targets.infos : [];
-  if (target === undefined || others.length > 0)
-    throw new UsageError('name exactly one object, such as deployment/web');
+  if (target === undefined || others.length > 0) throw new UsageError(oneObjectMessage);
   return target;
 }
 

@@ -69,7 +69,7 @@ async function traceNew<T extends KubeObject>(resource: Resource<T>, object: T, 
 
 test('the story of a new Deployment has exact times, and ends when the Deployment is available', async () => {
   const { code, out, err } = await traceNew(deployments, deployment('web'));
-  expect({ code, err }).toEqual({ code: 0, err: '' });
+  expect({ code, err }).toEqual({ code: 0, err: 'Waiting until deployment web is created. Press Ctrl+C to stop.\n' });
   const [header, ...lines] = out.trimEnd().split('\n');
   expect(header).toBe('TIME (UTC)    TOOK     STEP');
   expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(120);
@@ -169,7 +169,13 @@ test('an interrupt ends the story without an error', async () => {
   const result = runCommand(['trace', 'pod/never', '--wait', `--kubeconfig=${kubeconfig}`], host);
   await startTrace('pod/lost');
   interrupt.abort();
-  expect(await result).toEqual({ code: 0, out: '', err: '' });
+  expect(await result).toEqual({ code: 0, out: '', err: expect.stringMatching(/^Waiting until pod never .*\n$/) });
+});
+
+test('without an argument, the error asks for the one form that the command accepts', async () => {
+  expect((await runCommand(['trace'], { folder })).err).toMatch(
+    /^error: name exactly one object as TYPE\/NAME[^-]*\nSee/,
+  );
 });
 
 test('--since leaves out earlier steps', async () => {

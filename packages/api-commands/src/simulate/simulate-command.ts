@@ -32,8 +32,11 @@ function switchCommand(verb: Verb): CommandSpec {
     summary: summaries[verb],
     usage: '(scheduler | controllers | NODE)...',
     flags: {},
-    run: async ({ args, session, io, out }) => {
+    argumentChoices: controlPlaneParts,
+    checkArguments: ({ args }) => {
       if (args.length === 0) throw new UsageError(`name the part to ${verb}: scheduler, controllers, or a node`);
+    },
+    run: async ({ args, session, io, out }) => {
       const parts = args.map((arg) => arg.replace(/^nodes?\//, ''));
       await switchParts(await session.client(), verb, parts, io.signal);
       for (const part of parts) {

@@ -35,6 +35,7 @@ interface CompletionEntry {
   readonly flags: readonly string[];
   /** The flags that take the next word as their value. */
   readonly withValue: readonly string[];
+  readonly choices: readonly string[];
 }
 
 function completionEntries(spec: CommandSpec, prefix: string): CompletionEntry[] {
@@ -44,6 +45,7 @@ function completionEntries(spec: CommandSpec, prefix: string): CompletionEntry[]
     subcommands: (spec.subcommands ?? []).map((s) => s.name),
     flags: completionFlags(spec.flags),
     withValue: flagsWithValue(spec.flags),
+    choices: spec.argumentChoices ?? [],
   };
   return [own, ...(spec.subcommands ?? []).flatMap((s) => completionEntries(s, path))];
 }
@@ -77,8 +79,8 @@ const fewTypes = {
 /** Returns the completion script for bash. It runs the program to complete resource types and names. */
 export function bashCompletion(specs: readonly CommandSpec[], globals: Flags): string {
   const tree = specs.flatMap((spec) => completionEntries(spec, ''));
-  const cases = tree.map(({ path, subcommands, flags, withValue }) => {
-    return `    "${path}") subcommands="${subcommands.join(' ')}"; flags="${flags.join(' ')}"; valued="${withValue.join(' ')}" ;;`;
+  const cases = tree.map(({ path, subcommands, flags, withValue, choices }) => {
+    return `    "${path}") subcommands="${subcommands.join(' ')}"; flags="${flags.join(' ')}"; valued="${withValue.join(' ')}"; choices="${choices.join(' ')}" ;;`;
   });
   return `# bash completion for wherry
 _wherry_command() {
@@ -105,7 +107,7 @@ complete -o default -F _wherry wherry
 }
 
 /** The rest of `_wherry`, and its helpers. Bash splits `--flag=value` into three words. */
-const bashFunctions = `  local cur=\${COMP_WORDS[COMP_CWORD]} path="" subcommands="" flags="" valued="" flag="" word i
+const bashFunctions = `  local cur=\${COMP_WORDS[COMP_CWORD]} path="" subcommands="" flags="" valued="" choices="" flag="" word i
   local -a operands=() connection=()
   _wherry_command ""
   for ((i = 1; i < COMP_CWORD; i++)); do
@@ -125,6 +127,8 @@ const bashFunctions = `  local cur=\${COMP_WORDS[COMP_CWORD]} path="" subcommand
   while IFS= read -r word; do
     [[ -n $word && $word == "$cur"* ]] && COMPREPLY+=("$word")
   done < <(_wherry_words | tr ' ' '\\n')
+  # Without a match, bash would offer files. compopt fails in zsh, which offers none.
+  [[ -n $choices && -z $flag ]] && compopt +o default 2> /dev/null
   return 0
 }
 _wherry_words() {
@@ -135,6 +139,7 @@ _wherry_words() {
   esac
   if [[ $cur == -* ]]; then echo "$flags $globals"; return; fi
   if [[ -n $subcommands ]]; then echo "$subcommands"; return; fi
+  if [[ -n $choices ]]; then echo "$choices"; return; fi
   case $path in
     logs|exec|attach|port-forward) ((\${#operands[@]})) || _wherry_names pods ;;
     cordon|uncordon|drain) _wherry_names nodes ;;

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { services } from '@wherry/api';
+import { deployments, pods, type PodSpec, services } from '@wherry/api';
 import { joinHostPort, retry } from '@wherry/basics';
 import { deployFilePath } from '@wherry/bundle/program-path';
 import type { RestClient } from '@wherry/client';
@@ -24,6 +24,13 @@ export async function buildDemoImage(runtime: HostRuntime, nodejs: NodejsSource 
   const content = hash.digest('hex').slice(0, 16);
   const script = { source: server, target: '/srv/server.mjs' };
   return ensureNodeImage(runtime, { name: demoImage, content, script, programs, workingDir: '/srv' }, nodejs);
+}
+
+/** Whether a pod or a Deployment has the image of the demo, which is in no registry and in no backup. */
+export async function isDemoImageUsed(client: RestClient): Promise<boolean> {
+  const usesImage = ({ containers }: PodSpec): boolean => containers.some(({ image }) => image === demoImage);
+  if ((await client.resource(deployments).list()).items.some(({ spec }) => usesImage(spec.template.spec))) return true;
+  return (await client.resource(pods).list()).items.some(({ spec }) => usesImage(spec));
 }
 
 /** Deploys the demo, and waits until its pods are ready. */

@@ -50,6 +50,8 @@ export interface InitResult {
   /** Key that decrypts the uploaded certificates; undefined if `init` did not upload them. */
   certificateKey: string | undefined;
   adminKubeconfig: string;
+  /** Whether the user has called sudo, and so cannot read that file. */
+  isThroughSudo?: boolean;
   /** Whether the cluster has no built-in pod network. */
   needsNetwork?: boolean;
 }
@@ -60,6 +62,10 @@ export function initInstructions(result: InitResult): string {
   const network = result.needsNetwork
     ? 'Nodes are not ready until you install a network add-on, such as Flannel or Calico:\n\n  kubectl apply -f ADD-ON.yaml\n\n'
     : '';
+  const copy = '~/.kube/wherry.kubeconfig';
+  const access = result.isThroughSudo
+    ? `  mkdir -p ~/.kube\n  sudo install -m 600 -o "$(id -u)" ${shellWord(adminKubeconfig)} ${copy}\n  export KUBECONFIG=${copy}`
+    : `  export KUBECONFIG=${shellWord(adminKubeconfig)}`;
   const join = `  wherry join ${endpoint} --token ${token} \\\n\t--discovery-token-ca-cert-hash ${hash}`;
   const controlPlane =
     certificateKey === undefined
@@ -70,7 +76,7 @@ Your Wherry control plane has been initialized.
 
 To use the cluster, run:
 
-  export KUBECONFIG=${shellWord(adminKubeconfig)}
+${access}
 
 Your pods do not run on control planes. To allow that, as a cluster of one host needs, run:
 

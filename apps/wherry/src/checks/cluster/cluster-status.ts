@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { RestClient } from '@wherry/client';
+import { type ClientConfig, RestClient } from '@wherry/client';
 import { etcdClientUrls } from '../../config/control-plane.ts';
 import { knownStoreEndpoints } from '../../config/host.ts';
 import { setupOf } from '../../config/setup.ts';
 import type { DaemonManager } from '../../daemons/managers/daemon-manager.ts';
-import { aboutCluster, type Finding } from '../../host/finding.ts';
+import { aboutCluster, type Finding, onlyRootMessage } from '../../host/finding.ts';
 import { findCompleteHost, readJoinedHost } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { hasAddress } from '../../host/network/host-address.ts';
@@ -83,6 +83,21 @@ export async function clusterStatus(
   if (failure !== undefined) checks.items?.push(failure);
   if (nodes.items !== undefined) checks.items?.push(...(await checkVolumeBackups(client, at)).map(aboutCluster));
   return { at, services: local, apiservers, store, leaders, nodes, backups, checks, outage };
+}
+
+/** Checks the parts that the API knows, for a user who cannot read the files of this host. */
+export async function statusFromApi(access: ClientConfig): Promise<ClusterStatus> {
+  const at = new Date();
+  await using client = new RestClient(access);
+  const [apiservers, leaders, nodes] = await Promise.all([
+    toSection(checkApiservers(access)),
+    toSection(checkLeaders(client, at)),
+    toSection(checkNodes(client, at)),
+  ]);
+  const unchecked: StatusSection<never> = { items: undefined, problem: onlyRootMessage };
+  const volumes = nodes.items === undefined ? [] : await checkVolumeBackups(client, at);
+  const checks = volumes.length === 0 ? unchecked : { items: volumes.map(aboutCluster) };
+  return { at, services: unchecked, apiservers, store: unchecked, leaders, nodes, backups: unchecked, checks };
 }
 
 async function surveyCluster(paths: ClusterPaths): Promise<{ survey?: Survey; failure?: Finding }> {

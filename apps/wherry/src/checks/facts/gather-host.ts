@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import { ProgramError, runProgram } from '@wherry/basics';
 import { isInUserNamespace, supportsTmpfsNoswap } from '@wherry/host';
 import { succeeds } from '../../host/expected-errors.ts';
+import { hasCluster } from '../../host/find-clusters.ts';
 import { findPackageManager, hasTrustStore, isOnPath } from '../../host/packages.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { effectiveCapabilities, readFileIfExists } from '../../host/processes/proc.ts';
@@ -38,6 +39,7 @@ export async function gatherHost(question: HostQuery): Promise<HostFacts> {
   ]);
   return {
     root: process.getuid?.() === 0,
+    hasCluster: hasCluster(paths),
     capabilities: effectiveCapabilities(),
     isInUserNamespace: isInUserNamespace(),
     container: await gatherContainer(),

@@ -5,6 +5,7 @@ import type { ContainerFacts } from './gather-container.ts';
 /** Facts about a host that can be read without changing it. */
 export interface HostFacts {
   root: boolean;
+  hasCluster: boolean;
   /** Effective capabilities of this process, from /proc/self/status. */
   capabilities: bigint;
   isInUserNamespace?: boolean;

@@ -32,7 +32,7 @@ describe('evaluating the facts of a host', () => {
   });
 
   const cases: [what: string, facts: Partial<HostFacts>, check: string, fatal: boolean, message: RegExp][] = [
-    ['no root', { root: false }, 'root', true, /not run as root/],
+    ['no root', { root: false }, 'root', false, /not run as root/],
     [
       'an old kernel',
       { kernel: '4.9.0-13-amd64' },
@@ -219,6 +219,13 @@ describe('evaluating the facts of a host', () => {
       capabilities: 0n,
     });
     expect(found.map(({ check }) => check)).toEqual(['root']);
+  });
+
+  test('does not blame the ports or the runtime of a cluster that only root can see', () => {
+    const engine = { answers: false, endpoint: 'unix:///x.sock', problem: 'connect EACCES /x.sock' } as const;
+    const facts = { root: false, portsTaken: [{ port: 6443 }], engine };
+    expect(problems({ ...facts, hasCluster: true }).map(({ check }) => check)).toEqual(['root']);
+    expect(problems(facts).map(({ check }) => check)).toEqual(['root', 'port 6443']);
   });
 
   test('requires less memory on a worker', () => {

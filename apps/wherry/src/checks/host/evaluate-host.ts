@@ -52,9 +52,8 @@ export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker')
 function checkRoot(facts: HostFacts): Finding {
   return finding('root', facts.root, {
     found: 'yes',
-    fatal: true,
-    problem: 'not run as root',
-    remedy: 'run the command as root, for example with sudo',
+    problem: 'not run as root, so some checks are left out',
+    remedy: 'run the command with sudo',
   });
 }
 
@@ -88,6 +87,8 @@ function checkEngine(facts: HostFacts): Finding {
   const { engine: found, root: isRoot, packageManager, capabilities } = facts;
   const canLowerOomScores = ((capabilities >> capability.SYS_RESOURCE) & 1n) === 1n && !facts.isInUserNamespace;
   if ('cri' in found) return checkCri(found.cri, facts, canLowerOomScores);
+  if (!found.answers && !isRoot && found.problem.includes('EACCES'))
+    return finding('container runtime', true, { found: onlyRootMessage });
   const install = installHint('dockerd', packageManager);
   if (!found.answers && /containerd|crio|Container Runtime Interface/.test(`${found.endpoint} ${found.problem}`)) {
     const remedy = found.endpoint.includes('crio')
@@ -96,16 +97,14 @@ function checkEngine(facts: HostFacts): Finding {
     return finding('container runtime', false, {
       fatal: true,
       problem: `no CRI runtime answers on ${found.endpoint}: ${found.problem}`,
-      remedy: isRoot ? remedy : 'run it as root',
+      remedy,
     });
   }
   if (!found.answers) {
     return finding('Docker', false, {
       fatal: true,
       problem: `no Docker engine answers on ${found.endpoint}: ${found.problem}`,
-      remedy: isRoot
-        ? `install Docker (${install}) or start it (systemctl start docker); for another runtime or socket, use --container-runtime`
-        : 'run it as root',
+      remedy: `install Docker (${install}) or start it (systemctl start docker); for another runtime or socket, use --container-runtime`,
     });
   }
   if (found.unusable !== undefined) {
@@ -184,15 +183,19 @@ function checkModule({ modules }: HostFacts, name: keyof HostFacts['modules'], u
   });
 }
 
-function checkPorts({ portsTaken }: HostFacts): Finding[] {
+function checkPorts({ portsTaken, root: isRoot, hasCluster }: HostFacts): Finding[] {
   return portsTaken.map(({ port, holder }) => {
+    if (holder === undefined && !isRoot && hasCluster)
+      return finding(`port ${port}`, true, { found: 'in use; only root can see whether by a daemon of this cluster' });
     const source = holder === undefined ? 'another process' : `${holder.name} (process ${holder.pid})`;
     return finding(`port ${port}`, holder?.ours === true, {
       found: `in use by ${source}, a daemon of this cluster`,
       fatal: true,
       problem: `port ${port} is in use by ${source}`,
       remedy:
-        holder === undefined ? `find the process with: ss -ltnp 'sport = :${port}'` : `stop process ${holder.pid}`,
+        holder === undefined
+          ? `find the process with: ${isRoot ? '' : 'sudo '}ss -ltnp 'sport = :${port}'`
+          : `stop process ${holder.pid}`,
     });
   });
 }

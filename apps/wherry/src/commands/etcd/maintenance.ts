@@ -1,4 +1,4 @@
-import { CliError, type CommandSpec, defineCommand, throwCollected } from '@wherry/command-line';
+import { CliError, type CommandSpec, throwCollected } from '@wherry/command-line';
 import {
   AlarmAction,
   AlarmType,
@@ -16,7 +16,8 @@ import {
   type EtcdMember,
   formatMemberId,
 } from '../../store/etcd-client.ts';
-import { etcdConnectionFlags, requireArguments } from '../flags.ts';
+import { etcdConnectionFlags, requireArguments, exactArguments, noArguments, storeNeeds } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 import { outputFlags, formatBytes, parseMemberId, printTable } from '../output.ts';
 
 /** Compaction and defragmentation may rewrite all data, which takes longer than the default time limit. */
@@ -48,11 +49,12 @@ async function fetchMemberStatuses(etcd: EtcdClient): Promise<MemberStatus[]> {
   );
 }
 
-export const etcdStatusCommand: CommandSpec = defineCommand({
+export const etcdStatusCommand: CommandSpec = defineClusterCommand({
   name: 'status',
   summary: 'Show the status of all members of the store',
   usage: '[flags]',
   flags: { ...etcdConnectionFlags, ...outputFlags },
+  needs: storeNeeds,
   run: async (invocation) => {
     using etcd = new EtcdClient(invocation.flags);
     const known = await fetchMemberStatuses(etcd);
@@ -109,11 +111,13 @@ export const etcdStatusCommand: CommandSpec = defineCommand({
   },
 });
 
-export const moveLeaderCommand: CommandSpec = defineCommand({
+export const moveLeaderCommand: CommandSpec = defineClusterCommand({
   name: 'move-leader',
   summary: 'Transfer the leadership of the store to another member',
   usage: 'ID [flags]',
   flags: etcdConnectionFlags,
+  needs: storeNeeds,
+  checkArguments: exactArguments('member ID'),
   run: async (invocation) => {
     const [text] = requireArguments(invocation, ['member ID']);
     const targetId = parseMemberId(text);
@@ -126,13 +130,14 @@ export const moveLeaderCommand: CommandSpec = defineCommand({
   },
 });
 
-export const compactCommand: CommandSpec = defineCommand({
+export const compactCommand: CommandSpec = defineClusterCommand({
   name: 'compact',
   summary: 'Delete the history of the store now, so that deleted objects no longer count towards its quota',
   usage: '[flags]',
   flags: etcdConnectionFlags,
+  needs: storeNeeds,
+  checkArguments: noArguments,
   run: async (invocation) => {
-    requireArguments(invocation, []);
     const timeout = Math.max(invocation.flags['command-timeout'], rewriteTimeoutMs);
     using etcd = new EtcdClient({ ...invocation.flags, 'command-timeout': timeout });
     const { header } = await etcd.call(kvService.range, { key: '/', countOnly: true });
@@ -147,11 +152,12 @@ export const compactCommand: CommandSpec = defineCommand({
   },
 });
 
-export const defragCommand: CommandSpec = defineCommand({
+export const defragCommand: CommandSpec = defineClusterCommand({
   name: 'defrag',
   summary: 'Release the disk space of deleted data, on one member at a time',
   usage: '[flags]',
   flags: etcdConnectionFlags,
+  needs: storeNeeds,
   run: async (invocation) => {
     const timeout = Math.max(invocation.flags['command-timeout'], rewriteTimeoutMs);
     using etcd = new EtcdClient({ ...invocation.flags, 'command-timeout': timeout });
@@ -173,11 +179,12 @@ const alarmNames: Readonly<Record<number, string>> = { [AlarmType.noSpace]: 'NOS
 const formatAlarm = ({ memberId, alarm }: DecodedMessage<typeof alarmMember>): string =>
   `memberID:${formatMemberId(memberId)} alarm:${alarmNames[alarm] ?? alarm}\n`;
 
-const alarmList = defineCommand({
+const alarmList = defineClusterCommand({
   name: 'list',
   summary: 'List active alarms',
   usage: '[flags]',
   flags: etcdConnectionFlags,
+  needs: storeNeeds,
   run: async (invocation) => {
     using etcd = new EtcdClient(invocation.flags);
     const { alarms } = await etcd.call(maintenanceService.alarm, { action: AlarmAction.get });
@@ -185,11 +192,12 @@ const alarmList = defineCommand({
   },
 });
 
-const alarmDisarm = defineCommand({
+const alarmDisarm = defineClusterCommand({
   name: 'disarm',
   summary: 'Disarm all alarms, after you have fixed their cause',
   usage: '[flags]',
   flags: etcdConnectionFlags,
+  needs: storeNeeds,
   run: async (invocation) => {
     using etcd = new EtcdClient(invocation.flags);
     const { alarms } = await etcd.call(maintenanceService.alarm, { action: AlarmAction.get });

@@ -1,13 +1,5 @@
 import { hostOfUrl } from '@wherry/basics';
-import {
-  bool,
-  CliError,
-  type CommandSpec,
-  defineCommand,
-  type Invocation,
-  list,
-  UsageError,
-} from '@wherry/command-line';
+import { bool, CliError, type CommandSpec, type Invocation, list, UsageError } from '@wherry/command-line';
 import { clusterService } from '@wherry/store/etcd-proto';
 import { readJoinedHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
@@ -20,29 +12,31 @@ import {
   listEtcdMembers,
   formatMemberId,
 } from '../../store/etcd-client.ts';
-import { etcdConnectionFlags, requireArguments } from '../flags.ts';
+import { etcdConnectionFlags, requireArguments, exactArguments, storeNeeds } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 import { outputFlags, type OutputTable, parseMemberId, printTable } from '../output.ts';
 
 const flags = { ...etcdConnectionFlags, ...outputFlags };
 
-const listCommand = defineCommand({
+const listCommand = defineClusterCommand({
   name: 'list',
   summary: 'List the members of the store',
   usage: '[flags]',
   flags,
+  needs: storeNeeds,
   run: async (invocation) => {
     using etcd = new EtcdClient(invocation.flags);
     const { members } = await listEtcdMembers(etcd).catch(async (error: unknown) => {
       if (error instanceof NoMemberError) throw error;
       const known = await etcd.call(clusterService.memberList, { linearizable: false });
-      invocation.err(`Warning: no majority has confirmed this list: ${(error as Error).message}`);
+      invocation.err(`Warning: no majority has confirmed this list: ${(error as Error).message}\n`);
       return known;
     });
     printTable(invocation, memberTable(members));
   },
 });
 
-const addCommand = defineCommand({
+const addCommand = defineClusterCommand({
   name: 'add',
   summary: 'Add a member to the store, and print the flags for starting its apiserver',
   usage: 'NAME --peer-urls=URL [--learner] [flags]',
@@ -51,6 +45,8 @@ const addCommand = defineCommand({
     'peer-urls': list('URL at which the other members reach this member'),
     learner: bool('Add the member as a learner, which receives all data but does not vote until it is promoted'),
   },
+  needs: storeNeeds,
+  checkArguments: exactArguments('member name'),
   run: async (invocation) => {
     const [name] = requireArguments(invocation, ['member name']);
     const peerUrls = invocation.flags['peer-urls'];
@@ -71,28 +67,32 @@ const addCommand = defineCommand({
   },
 });
 
-const removeCommand = defineCommand({
+const removeCommand = defineClusterCommand({
   name: 'remove',
   summary: 'Remove a member from the store',
   usage: 'ID [flags]',
   flags: etcdConnectionFlags,
+  needs: storeNeeds,
+  checkArguments: exactArguments('member ID'),
   run: (invocation) =>
     changeMember(invocation, async (etcd, id) => {
       const before = await etcd.call(clusterService.memberList, { linearizable: false });
       const { header, members } = await etcd.call(clusterService.memberRemove, { id });
       const removed = before.members.find((member) => member.id === id);
       await forgetApiserver(invocation.flags, removed, members).catch(({ message }: Error) =>
-        invocation.err(`Warning: the ConfigMap cluster-info may still list the apiserver of this member: ${message}`),
+        invocation.err(`Warning: the ConfigMap cluster-info may still list the apiserver of this member: ${message}\n`),
       );
       return `removed from cluster ${formatMemberId(header?.clusterId ?? 0)}`;
     }),
 });
 
-const promoteCommand = defineCommand({
+const promoteCommand = defineClusterCommand({
   name: 'promote',
   summary: 'Promote a learner that has caught up to a voting member',
   usage: 'ID [flags]',
   flags: etcdConnectionFlags,
+  needs: storeNeeds,
+  checkArguments: exactArguments('member ID'),
   run: (invocation) =>
     changeMember(invocation, async (etcd, id) => {
       const { header } = await etcd.call(clusterService.memberPromote, { id });
@@ -100,11 +100,13 @@ const promoteCommand = defineCommand({
     }),
 });
 
-const updateCommand = defineCommand({
+const updateCommand = defineClusterCommand({
   name: 'update',
   summary: 'Change the peer URL of a member',
   usage: 'ID --peer-urls=URL [flags]',
   flags: { ...etcdConnectionFlags, 'peer-urls': list('URL at which the other members reach this member') },
+  needs: storeNeeds,
+  checkArguments: exactArguments('member ID'),
   run: (invocation) =>
     changeMember(invocation, async (etcd, id) => {
       const peerUrls = invocation.flags['peer-urls'];

@@ -1,13 +1,4 @@
-import {
-  bool,
-  CliError,
-  defineCommand,
-  int,
-  type Invocation,
-  isStatusReason,
-  statusOf,
-  throwCollected,
-} from '@wherry/command-line';
+import { bool, CliError, int, type Invocation, isStatusReason, statusOf, throwCollected } from '@wherry/command-line';
 import {
   type ApiResource,
   qualifiedName,
@@ -16,7 +7,7 @@ import {
   serverResources,
   type Unstructured,
 } from '@wherry/kubectl/resources';
-import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
 const flags = {
   'chunk-size': int('Number of objects to list with each request', 500),
@@ -33,7 +24,7 @@ interface Page {
  * Re-encrypts objects with empty patches. The apiserver rewrites an object only if it is not encrypted with the current
  * primary key. Responses contain only metadata, so that no secret leaves the server.
  */
-export const rewriteCommand = defineCommand({
+export const rewriteCommand = defineClusterCommand({
   name: 'rewrite',
   summary: 'Re-encrypt all stored values with the current primary key',
   usage: 'TYPE[,TYPE] ...',
@@ -48,11 +39,13 @@ Earlier backups still contain them.`,
   examples: `# Re-encrypt all Secrets and ConfigMaps after changing the primary key on every apiserver
 wherry etcd rewrite secrets,configmaps`,
   flags,
+  needs: ['api'],
+  checkArguments: ({ args, flags: given }) => {
+    if (args.length === 0) throw new CliError('at least one type is required');
+    if (given['chunk-size'] < 1) throw new CliError('--chunk-size must be positive');
+  },
   run: async (invocation) => {
     const { session, args } = invocation;
-    if (args.length === 0) throw new CliError('at least one type is required');
-    if (invocation.flags['chunk-size'] < 1) throw new CliError('--chunk-size must be positive');
-    await requireApi(await session.client());
     const resources = await serverResources(session);
     const types = args.flatMap((list) => requireResourceTypes(resources, list));
     const errors: unknown[] = [];

@@ -1,8 +1,7 @@
 import { hostname } from 'node:os';
 import { resolve, dirname } from 'node:path';
 import { hostOfUrl } from '@wherry/basics';
-import { type CommandSpec, defineCommand, list, string, UsageError } from '@wherry/command-line';
-import { withPlainErrors } from '../../checks/host-checks.ts';
+import { type CommandSpec, list, string, UsageError } from '@wherry/command-line';
 import { controlPlaneAt } from '../../config/control-plane.ts';
 import { hostControlPlane } from '../../config/host.ts';
 import { readJoinedHost } from '../../host/host.ts';
@@ -11,14 +10,18 @@ import { apiserverDataFolder } from '../../host/store-folders.ts';
 import { openSnapshot } from '../../store/backups/archive.ts';
 import { formatMemberId } from '../../store/etcd-client.ts';
 import { writePrivateFile, readStore } from '../../store/read-store.ts';
-import { etcdConnectionFlags, requireArguments } from '../flags.ts';
+import { etcdConnectionFlags, requireArguments, storeNeeds } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
+import { requireOutputFile } from '../output-file.ts';
 import { outputFlags, formatBytes, printTable } from '../output.ts';
 
-const saveCommand = defineCommand({
+const saveCommand = defineClusterCommand({
   name: 'save',
   summary: 'Save a backup of the store to a file',
   usage: 'FILE [flags]',
   flags: etcdConnectionFlags,
+  needs: storeNeeds,
+  checkArguments: (invocation) => requireOutputFile(invocation, 'snapshot file'),
   run: async (invocation) => {
     const [file] = requireArguments(invocation, ['snapshot file']);
     const bytes = await writePrivateFile(resolve(invocation.io.cwd, file), readStore(invocation.flags));
@@ -26,16 +29,17 @@ const saveCommand = defineCommand({
   },
 });
 
-const statusCommand = defineCommand({
+const statusCommand = defineClusterCommand({
   name: 'status',
   summary: 'Verify a backup file and show its revision, number of keys and size',
   usage: 'FILE [flags]',
   flags: outputFlags,
+  needs: [],
   run: async (invocation) => {
     const [file] = requireArguments(invocation, ['snapshot file']);
     const { snapshotStatus } = await import('@wherry/store/backup');
-    const read = await withPlainErrors(() => openSnapshot(resolve(invocation.io.cwd, file)));
-    const found = await withPlainErrors(() => snapshotStatus(read()));
+    const read = await openSnapshot(resolve(invocation.io.cwd, file));
+    const found = await snapshotStatus(read());
     const hash = found.hash.toString(16);
     printTable(invocation, {
       columns: ['HASH', 'REVISION', 'TOTAL KEYS', 'TOTAL SIZE'],
@@ -50,7 +54,7 @@ const statusCommand = defineCommand({
   },
 });
 
-const restoreCommand = defineCommand({
+const restoreCommand = defineClusterCommand({
   name: 'restore',
   summary: 'Restore a backup to the data directory of a new member',
   usage: 'FILE --data-dir=DIR [flags]',
@@ -67,6 +71,7 @@ same backup file and the same --initial-cluster, and start the apiservers with t
       'wherry',
     ),
   },
+  needs: [],
   run: async (invocation) => {
     const [file] = requireArguments(invocation, ['snapshot file']);
     const { flags, io } = invocation;
@@ -76,9 +81,9 @@ same backup file and the same --initial-cluster, and start the apiservers with t
     const initialCluster =
       flags['initial-cluster'].length > 0 ? parseInitialCluster(flags['initial-cluster']) : thisHostAlone(path);
     const options = { path, initialCluster, initialClusterToken: flags['initial-cluster-token'] };
-    const read = await withPlainErrors(() => openSnapshot(resolve(io.cwd, file)));
-    await withPlainErrors(() => requireOldStoreStopped(resolve(io.cwd, file), path, initialCluster));
-    const { revision, totalKeys } = await withPlainErrors(() => restoreStore(read, options));
+    const read = await openSnapshot(resolve(io.cwd, file));
+    await requireOldStoreStopped(resolve(io.cwd, file), path, initialCluster);
+    const { revision, totalKeys } = await restoreStore(read, options);
     invocation.out(`Restored ${totalKeys} keys at revision ${revision} into ${flags['data-dir']}\n`);
   },
 });

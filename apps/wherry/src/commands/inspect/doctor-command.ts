@@ -1,5 +1,14 @@
 import { hostname } from 'node:os';
-import { bool, type CommandSpec, defineCommand, SilentExit, string, UsageError, CliError } from '@wherry/command-line';
+import {
+  bool,
+  type CommandSpec,
+  describeSystemErrors,
+  type Invocation,
+  withTypedName,
+  SilentExit,
+  string,
+  CliError,
+} from '@wherry/command-line';
 import {
   cisBenchmarkVersion,
   controlResultRows,
@@ -12,7 +21,7 @@ import { checkAcme } from '../../checks/cluster/check-acme.ts';
 import { checkMembership, orUnchecked } from '../../checks/cluster/check-membership.ts';
 import { checkSharedVolumes, missingNfsPrograms } from '../../checks/cluster/check-shared-volumes.ts';
 import { gatherClocks } from '../../checks/cluster/gather-clocks.ts';
-import { failOnProblems, withPlainErrors } from '../../checks/host-checks.ts';
+import { failOnProblems } from '../../checks/host-checks.ts';
 import { checkImageDamage } from '../../checks/host/check-image-damage.ts';
 import { checkMachine, checkMachineForCluster } from '../../checks/host/check-list.ts';
 import { evaluateClocks } from '../../checks/host/check-clock.ts';
@@ -26,23 +35,25 @@ import { setupOf } from '../../config/setup.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { installedRuntime, listeningRuntime } from '../../host/choose-runtime.ts';
 import { checkKubeletLink } from '../../host/files/kubelet-link.ts';
+import { mayReadHostFiles } from '../../host/find-clusters.ts';
 import { finding, type Finding } from '../../host/finding.ts';
 import { readHost, findCompleteHost, isUpHost } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { anyOwnAddress, ownAddresses } from '../../host/network/host-address.ts';
 import { listAddresses, type NodeAddresses, splitAddresses } from '../../host/network/node-addresses.ts';
 import { findPackageManager, installHint, isOnPath } from '../../host/packages.ts';
-import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { type ClusterPaths, clusterPaths, commandFor } from '../../host/paths.ts';
 import { findRunningDaemons } from '../../host/processes/running-daemons.ts';
 import { Progress } from '../../host/progress.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import { countControlPlanes } from '../../host/store-folders.ts';
 import { installNetworkPrograms, installNodePrograms } from '../../life-cycle/steps/install-missing.ts';
 import { installPrograms } from '../../runtimes/ensure-runtime.ts';
-import { givenRuntime, installMissingFlag, runtimeFlags } from '../flags.ts';
+import { givenRuntime, installMissingFlag, runtimeFlags, noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
+import { asRoot } from '../needs/refusals.ts';
 import { outputFlags, printTable } from '../output.ts';
 
-export const doctorCommand: CommandSpec = defineCommand({
+export const doctorCommand: CommandSpec = defineClusterCommand({
   name: 'doctor',
   summary: 'Check this host for problems, and suggest how to fix them',
   usage: '[flags]',
@@ -66,9 +77,13 @@ each host.`,
     ...runtimeFlags,
     ...installMissingFlag,
   },
+  needs: ({ flags }) => {
+    if (flags.cis) return ['host', 'root'];
+    return flags['install-missing'] ? ['root'] : [];
+  },
+  checkArguments: noArguments,
   run: async (invocation) => {
-    const { flags, args } = invocation;
-    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
+    const { flags } = invocation;
     const paths = clusterPaths(flags.home || undefined);
     if (flags.cis) return await checkCisBenchmark(invocation, paths);
     const { host, isUp, findings: recordFindings } = readKnownHost(paths);
@@ -81,7 +96,7 @@ each host.`,
     // A runtime that hangs is chosen too, so that the check of the runtime reports it.
     const runtimeEndpoint =
       givenRuntime(flags) ?? host?.runtimeEndpoint ?? (await listeningRuntime()) ?? installedRuntime();
-    if (flags['install-missing']) await withPlainErrors(() => installMissing(paths, runtimeEndpoint, cluster));
+    if (flags['install-missing']) await installMissing(paths, runtimeEndpoint, cluster);
     const machine = await checkMachine({
       paths,
       role,
@@ -109,13 +124,12 @@ each host.`,
       ...asMember,
       ...(recordFindings.length > 0 ? [] : await checkScheduledBackups(paths)),
     ];
-    printTable(invocation, { columns: ['CHECK', '', 'FOUND'], rows: findings.flatMap(tableRows), json: findings });
+    printFindings(invocation, findings);
     if (findings.some(({ ok, fatal }) => !ok && fatal)) throw new SilentExit(1);
   },
 });
 
 async function installMissing(paths: ClusterPaths, endpoint: string, cluster: ClusterConfiguration): Promise<void> {
-  requireRoot('wherry doctor --install-missing');
   const progress = new Progress();
   await installNodePrograms(paths, endpoint, progress);
   await installNetworkPrograms(cluster, progress);
@@ -131,8 +145,8 @@ function readKnownHost(paths: ClusterPaths): { host?: Host | undefined; isUp: bo
   try {
     return { host: readHost(paths), isUp, findings: [] };
   } catch (error) {
-    // Only root can read the record. The defaults describe a host of `up` well enough.
-    if (isUp && process.getuid?.() !== 0) return { isUp, findings: [] };
+    // Only root can read the record. The defaults describe the machine well enough.
+    if (!mayReadHostFiles(paths)) return { isUp, findings: [] };
     const check = isUp ? 'settings' : 'record';
     return { isUp, findings: [{ check, ok: false, fatal: true, problem: (error as Error).message }] };
   }
@@ -174,11 +188,12 @@ function checkRsync(): Finding {
 }
 
 async function checkClocks(paths: ClusterPaths): Promise<Finding[]> {
+  if (!mayReadHostFiles(paths)) return [];
   try {
     const access = clusterClientConfig(paths);
     return access === undefined ? [] : evaluateClocks(await gatherClocks(access));
   } catch (error) {
-    const remedy = 'run "wherry doctor" as root; if the kubeconfig is damaged, run "wherry maintain"';
+    const remedy = 'run "wherry maintain"';
     return [{ check: 'kubeconfig', ok: false, fatal: false, problem: (error as Error).message, remedy }];
   }
 }
@@ -198,9 +213,17 @@ async function checkScheduledBackups(paths: ClusterPaths): Promise<Finding[]> {
   );
 }
 
+function printFindings(invocation: Invocation<typeof outputFlags>, findings: readonly Finding[]): void {
+  const { argv, commands, io } = invocation;
+  const remedy = `run: ${asRoot(argv).trim()}`;
+  const shown = findings.map((found) => (found.check === 'root' && !found.ok ? { ...found, remedy } : found));
+  const rows = shown.flatMap(tableRows).map((row) => row.map((cell) => withTypedName(cell, commands, io)));
+  printTable(invocation, { columns: ['CHECK', '', 'FOUND'], rows, json: shown });
+}
+
 function tableRows({ check, ok, fatal, found, problem, remedy }: Finding): string[][] {
   if (ok) return [[check, 'ok', found ?? '']];
-  const row = [check, fatal ? 'FAIL' : 'warn', problem ?? ''];
+  const row = [check, fatal ? 'FAIL' : 'warn', describeSystemErrors(problem ?? '')];
   return remedy === undefined ? [row] : [row, ['', '', `-> ${remedy}`]];
 }
 
@@ -209,10 +232,9 @@ async function checkCisBenchmark(
   invocation: { flags: { output: string }; out(text: string): void },
   paths: ClusterPaths,
 ): Promise<void> {
-  requireRoot('wherry doctor --cis');
   const facts = await gatherCisFacts(paths);
   if (facts.daemons.length === 0)
-    throw new CliError('no cluster runs on this host; run "wherry up", "wherry init" or "wherry join" first');
+    throw new CliError(`the daemons of this host do not run; "${commandFor(paths, 'status')}" shows how to start them`);
   const results = runCisBenchmark(facts, paths.home === clusterPaths().home ? undefined : paths.home);
   const columns = ['CONTROL', 'TITLE', '', 'FOUND'];
   printTable(invocation, { columns, rows: controlResultRows(results), json: results });

@@ -1,5 +1,5 @@
 import { humanDuration } from '@wherry/basics';
-import { alignColumns, tableLayout } from '@wherry/command-line';
+import { alignColumns, describeSystemErrors, tableLayout } from '@wherry/command-line';
 import type { ClusterStatus, StatusSection } from '../../checks/cluster/cluster-status.ts';
 import type { Finding } from '../../host/finding.ts';
 import type { MemberHealth } from '../../store/check-store.ts';
@@ -100,14 +100,18 @@ function table<T>(
   columns: readonly string[],
   rowOf: (item: T) => string[],
 ): string {
-  if (part.items === undefined) return `${title}\n  ${printableLine(part.problem)}\n`;
+  if (part.items === undefined) return `${title}\n  ${plainCell(part.problem)}\n`;
   if (part.items.length === 0) return `${title}\n  none\n`;
-  const lines = [columns, ...part.items.map(rowOf)].map((cells) => cells.map(printableLine));
+  const lines = [columns, ...part.items.map(rowOf)].map((cells) => cells.map(plainCell));
   const text = alignColumns(lines.map((cells) => cells.join('\t')).join('\n'), tableLayout);
   return `${title}\n${text
     .split('\n')
     .map((line) => `  ${line.trimEnd()}\n`)
     .join('')}`;
+}
+
+function plainCell(text: string): string {
+  return printableLine(describeSystemErrors(text));
 }
 
 function yesOrNo(value: boolean): string {

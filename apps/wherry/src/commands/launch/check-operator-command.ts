@@ -6,7 +6,6 @@ import {
   array,
   bool,
   CliError,
-  defineCommand,
   duration,
   int,
   list,
@@ -16,6 +15,7 @@ import {
   type CommandSpec,
   type Invocation,
 } from '@wherry/command-line';
+import { defineClusterCommand } from '../needs/define.ts';
 import { abortOnClose, exitOnStdinCloseFlag } from './stdin-close.ts';
 
 const flags = {
@@ -48,7 +48,7 @@ const flags = {
   'exit-on-stdin-close': exitOnStdinCloseFlag,
 };
 
-export const checkOperatorCommand: CommandSpec = defineCommand({
+export const checkOperatorCommand: CommandSpec = defineClusterCommand({
   name: 'check-operator',
   summary: 'Find bugs in an operator by running it with crashes, lost answers and late events',
   usage: 'SCENARIO [flags] -- COMMAND [args...]',
@@ -65,6 +65,7 @@ wherry check-operator config/samples/cache_v1_memcached.yaml -f dist/install.yam
 # Only kill the operator, and write a report for CI
 wherry check-operator scenario/ -f deploy/ --plan=kill --junit=report.xml -- python3 main.py`,
   flags,
+  needs: [],
   run: async (invocation) => {
     const { flags: given, io, out, err } = invocation;
     const options = optionsOf(invocation);

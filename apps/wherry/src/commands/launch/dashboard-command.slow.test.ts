@@ -50,18 +50,22 @@ test('the reason is printed if the dashboard cannot start', async () => {
     folder,
     env: { KUBECONFIG: kubeconfig },
   });
-  expect(result).toMatchObject({ code: 1, out: '', err: expect.stringContaining('EADDRINUSE') });
+  expect(result).toMatchObject({
+    code: 1,
+    out: '',
+    err: expect.stringContaining(`the port ${port} is in use. Choose another one with --port\n`),
+  });
   stop.abort();
   await first.ended;
 });
 
-test('a cluster that has stopped is reported in one line', async () => {
+test('a cluster that has stopped is reported with a way to choose another', async () => {
   const stopped = await startCluster({ nodes: 0, controllers: false, scheduler: false });
   const env = { KUBECONFIG: await stopped.writeKubeconfig(join(folder, 'stopped')) };
   await stopped.stop();
   const result = await runCommand(['dashboard', '--no-browser'], { folder, env });
   expect(result).toMatchObject({ code: 1, out: '' });
-  expect(result.err).toMatch(/^error: there is no cluster to show .*"wherry play".*\n$/);
+  expect(result.err).toMatch(/^error: the API of the cluster does not work .*connection refused.*--context/s);
 });
 
 test.for([

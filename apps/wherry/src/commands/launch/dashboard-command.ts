@@ -1,7 +1,8 @@
-import { bool, CliError, defineCommand, int, UsageError, type Session } from '@wherry/command-line';
+import { bool, CliError, int, UsageError } from '@wherry/command-line';
+import { defineClusterCommand } from '../needs/define.ts';
 import { openBrowser, startDashboard } from './start-dashboard.ts';
 
-export const dashboardCommand = defineCommand({
+export const dashboardCommand = defineClusterCommand({
   name: 'dashboard',
   summary: 'Open the dashboard of the cluster in a web browser',
   usage: '[flags]',
@@ -18,11 +19,13 @@ wherry dashboard --context=production --no-browser`,
     port: int('The port on which to serve the page. Set to 0 to pick a random port.', 0, { short: 'p' }),
     'no-browser': bool('Print the address, and do not open it in a browser'),
   },
-  run: async ({ args, flags, session, io, out }) => {
+  needs: ['api'],
+  checkArguments: ({ args, flags }) => {
     if (args.length > 0) throw new UsageError(`accepts no arguments, received ${args.length}`);
     if (flags.port < 0 || flags.port > 65_535) throw new CliError(`--port must be from 0 to 65535, not ${flags.port}`);
+  },
+  run: async ({ flags, session, io, out }) => {
     const { config, clusterName } = await session.settings();
-    await requireCluster(session);
     const dashboard = await startDashboard(config, {
       port: flags.port,
       namespace: await session.namespace(),
@@ -35,16 +38,3 @@ wherry dashboard --context=production --no-browser`,
     await dashboard.ended;
   },
 });
-
-const connectTimeoutMs = 15_000;
-
-/** Fails if no apiserver responds. The page itself explains error responses, such as missing permissions. */
-async function requireCluster(session: Session): Promise<void> {
-  const [{ ConnectionError }, client] = await Promise.all([import('@wherry/client'), session.client()]);
-  try {
-    await client.request({ method: 'GET', path: '/version', timeoutMs: connectTimeoutMs, signal: session.signal });
-  } catch (error) {
-    if (!(error instanceof ConnectionError)) return;
-    throw new CliError(`there is no cluster to show (${error.message}); start one with "wherry play" or "wherry up"`);
-  }
-}

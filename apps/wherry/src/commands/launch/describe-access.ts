@@ -1,5 +1,5 @@
 import { shellWord } from '@wherry/basics';
-import { userFacingCommand } from '@wherry/bundle/program-path';
+import { typedCommand } from '@wherry/bundle/typed-command';
 
 /** Explains how to use a simulated cluster that runs until its command ends. */
 export function describeAccess(kubeconfig: string, dashboard: string): string {
@@ -9,7 +9,7 @@ export function describeAccess(kubeconfig: string, dashboard: string): string {
 
 To use the cluster in another terminal, with this command or with kubectl:
   ${isWindows ? `$env:KUBECONFIG = ${path}` : `export KUBECONFIG=${path}`}
-  ${userFacingCommand()} get nodes
+  ${typedCommand()} get nodes
 
 Press Ctrl+C to stop it.
 `;

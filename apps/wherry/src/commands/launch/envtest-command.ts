@@ -4,9 +4,10 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { writeFileAtomically, shellWord } from '@wherry/basics';
 import { programPath } from '@wherry/bundle/program-path';
-import { CliError, defineCommand, fileErrorReason, string, UsageError } from '@wherry/command-line';
+import { CliError, fileErrorReason, string, UsageError } from '@wherry/command-line';
+import { defineClusterCommand } from '../needs/define.ts';
 
-export const envtestCommand = defineCommand({
+export const envtestCommand = defineClusterCommand({
   name: 'envtest',
   summary: "Print a folder for KUBEBUILDER_ASSETS, so that Go's envtest runs on Wherry",
   usage: '[flags]',
@@ -22,6 +23,7 @@ KUBEBUILDER_ASSETS="$(wherry envtest)" go test ./...
 # Run them with garbage collection
 WHERRY_ENVTEST_CONTROLLERS=gc KUBEBUILDER_ASSETS="$(wherry envtest)" go test ./...`,
   flags: { 'bin-dir': string("The folder to write the programs to. Defaults to a folder in the user's cache.") },
+  needs: [],
   run: async ({ args, flags, io, out }) => {
     if (args.length > 0) throw new UsageError(`accepts no arguments, received ${args.length}`);
     const installation = {

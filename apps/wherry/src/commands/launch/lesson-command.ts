@@ -4,19 +4,11 @@ import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { join } from 'node:path';
 import { installationFolder, isBundle, programPath } from '@wherry/bundle/program-path';
-import {
-  bool,
-  CliError,
-  defineCommand,
-  SilentExit,
-  int,
-  UsageError,
-  type CommandSpec,
-  type Io,
-} from '@wherry/command-line';
+import { bool, CliError, SilentExit, int, UsageError, type CommandSpec, type Io } from '@wherry/command-line';
+import { defineClusterCommand } from '../needs/define.ts';
 import { openBrowser } from './start-dashboard.ts';
 
-const openCommand = defineCommand({
+const openCommand = defineClusterCommand({
   name: 'open',
   summary: 'Open a lesson in the playground, which this command serves on 127.0.0.1',
   usage: '[FILE | LINK] [flags]',
@@ -33,6 +25,7 @@ wherry lesson open my-lesson.md`,
     port: int('The port on 127.0.0.1. Set to 0 to pick a random port.', 8266),
     'no-browser': bool('Print the address, and do not open it in a browser'),
   },
+  needs: [],
   run: async ({ args, flags, io, out }) => {
     if (args.length > 1) throw new UsageError(`accepts at most 1 argument, received ${args.length}`);
     if (flags.port < 0 || flags.port > 65_535) throw new CliError(`--port must be from 0 to 65535, not ${flags.port}`);
@@ -43,7 +36,7 @@ wherry lesson open my-lesson.md`,
   },
 });
 
-const verifyCommand = defineCommand({
+const verifyCommand = defineClusterCommand({
   name: 'verify',
   summary: 'Verify that each check of a lesson fails before its solution, and passes after it',
   usage: '(FILE | LINK)...',
@@ -53,6 +46,7 @@ The commands of a lesson reach no file and no address of your computer. The exit
   examples: `# Verify all lessons of a folder
 wherry lesson verify lessons/*.md`,
   flags: {},
+  needs: [],
   run: async ({ args, io, out }) => {
     if (args.length === 0) throw new UsageError('requires at least 1 argument, received 0');
     await runProgram({ verify: args }, io, (line) => out(`${line}\n`));

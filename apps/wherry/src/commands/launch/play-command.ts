@@ -8,13 +8,14 @@ import {
   array,
   bool,
   CliError,
-  defineCommand,
   int,
   string,
+  UnprefixedError,
   UsageError,
   type CommandSpec,
   type Invocation,
 } from '@wherry/command-line';
+import { defineClusterCommand } from '../needs/define.ts';
 import { describeAccess } from './describe-access.ts';
 import { openBrowser, startDashboard } from './start-dashboard.ts';
 import { abortOnClose, exitOnStdinCloseFlag } from './stdin-close.ts';
@@ -59,7 +60,7 @@ interface RunningCluster {
   readonly ended: Promise<unknown>;
 }
 
-export const playCommand: CommandSpec = defineCommand({
+export const playCommand: CommandSpec = defineClusterCommand({
   name: 'play',
   summary: 'Start a cluster with simulated nodes and its dashboard, without root or containers',
   usage: '[flags]',
@@ -77,6 +78,7 @@ wherry play --data-dir=./cluster -f ./manifests
 # Start a cluster for a test in any language
 wherry play --json --exit-on-stdin-close --nodes=10`,
   flags,
+  needs: [],
   run: async (invocation) => {
     const { flags: given, io, out } = invocation;
     checkArguments(invocation);
@@ -91,9 +93,6 @@ wherry play --json --exit-on-stdin-close --nodes=10`,
         signal,
         onNextAddress: (address) =>
           given.json || out(`A browser has opened the dashboard. For another one, use ${address}\n`),
-      }).catch((error: unknown) => {
-        if (!(error as Error).message.includes('EADDRINUSE')) throw error;
-        throw new CliError(`the port ${given['dashboard-port']} is in use. Choose another one with --dashboard-port`);
       });
       const ready = { kubeconfig: cluster.kubeconfig, server: cluster.config.servers[0], dashboard: dashboard.address };
       out(given.json ? `${JSON.stringify(ready)}\n` : readyText(given.nodes, cluster, dashboard.address));
@@ -150,12 +149,12 @@ async function startCluster(
   const ended = once(child, 'close');
   signal.addEventListener('abort', () => child.stdin.destroy(), { once: true });
   const [line] = (await Promise.race([once(createInterface({ input: child.stdout }), 'line'), ended])) as unknown[];
-  const answer = (typeof line === 'string' ? JSON.parse(line) : { error: 'the cluster did not start' }) as
+  const answer = (typeof line === 'string' ? JSON.parse(line) : { error: 'error: the cluster did not start' }) as
     | RunningCluster
     | { error: string };
   if (!('error' in answer) && !signal.aborted) return { ...answer, ended };
   await ended;
-  if ('error' in answer && !signal.aborted) throw new CliError(answer.error);
+  if ('error' in answer && !signal.aborted) throw new UnprefixedError(answer.error.trimEnd());
   return undefined;
 }
 

@@ -43,11 +43,13 @@ export async function startDashboard(
     lastLines.push(line);
     if (lastLines.length > maxErrorLines) lastLines.shift();
   });
+  let hasStarted = false;
   const ended = new Promise<void>((resolve, reject) => {
     child.once('error', reject);
-    child.once('close', () =>
-      signal.aborted ? resolve() : reject(new CliError(`the dashboard ended: ${readReason(lastLines)}`)),
-    );
+    child.once('close', () => {
+      if (signal.aborted) resolve();
+      else reject(new CliError(`the dashboard ${hasStarted ? 'ended' : 'did not start'}: ${readReason(lastLines)}`));
+    });
   });
   signal.addEventListener('abort', () => child.kill(), { once: true });
   // If the program ends before it has read its input, `ended` rejects with the reason.
@@ -59,6 +61,7 @@ export async function startDashboard(
   const address = new Promise<string>((resolve) => addresses.once('line', resolve));
   // `address` never settles if the program ends first.
   await Promise.race([address, ended]);
+  hasStarted = true;
   addresses.on('line', (next) => onNextAddress?.(next));
   return { address: await address, ended };
 }

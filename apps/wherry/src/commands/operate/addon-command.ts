@@ -1,14 +1,5 @@
 import type { RestClient } from '@wherry/client';
-import {
-  alignColumns,
-  bool,
-  CliError,
-  type CommandSpec,
-  defineCommand,
-  duration,
-  string,
-  UsageError,
-} from '@wherry/command-line';
+import { alignColumns, bool, CliError, type CommandSpec, duration, string, UsageError } from '@wherry/command-line';
 import { type AddOn, addOns, withNeededAddOn } from '../../add-ons/add-on-list.ts';
 import { type AddOnRecords, readAddOnRecords, recordAddOnChoice } from '../../add-ons/add-on-record.ts';
 import { readGatewayProblem } from '../../add-ons/gateway/gateway-status.ts';
@@ -24,28 +15,33 @@ import { applyAddOn, removeAddOn } from '../../add-ons/keep-add-ons-current.ts';
 import type { ManifestValues } from '../../add-ons/manifest.ts';
 import { prepareExport, requireUnusedExport } from '../../add-ons/shared/choose-export.ts';
 import { readExportProblem, waitForExport } from '../../add-ons/shared/export-status.ts';
+import { findSimulatedAddOns } from '../../add-ons/simulated-add-ons.ts';
 import { manifestWithNeeded, waitForAddOn, readWorkloadStatuses } from '../../add-ons/workload-status.ts';
-import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
-import { adminClient } from '../admin-client.ts';
 import { homeFlag } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
 const waitMs = 120_000;
 
-const listCommand = defineCommand({
+const listCommand = defineClusterCommand({
   name: 'list',
   summary: 'List the add-ons and their state',
   usage: '[flags]',
   flags: { ...homeFlag, output: string('Output format: text or json', 'text', { short: 'o' }) },
-  run: async (invocation) => {
-    const { args, flags, out } = invocation;
+  needs: ['admin-api'],
+  checkArguments: ({ args, flags }) => {
     if (args.length > 0) throw new UsageError(`accepts no arguments, received ${args.length}`);
     if (!['text', 'json'].includes(flags.output))
       throw new UsageError(`invalid output format: ${JSON.stringify(flags.output)}; allowed formats are: text, json`);
-    await using client = await adminClient(invocation, flags.home);
-    await requireApi(client);
+  },
+  run: async (invocation) => {
+    const { flags, out } = invocation;
+    const client = await invocation.session.client();
     const recordOf = await readAddOnRecords(client);
+    const simulated = await findSimulatedAddOns(client);
     const items = await Promise.all(
       addOns.map(async (addOn) => {
+        if (simulated?.includes(addOn.name))
+          return { name: addOn.name, enabled: true, status: 'simulated', description: addOn.summary };
         const enabled = recordOf(addOn.name).enabled ?? addOn.isDefault;
         const status = enabled ? await describeStatus(client, addOn, recordOf) : 'disabled';
         return { name: addOn.name, enabled, status, description: addOn.summary };
@@ -56,7 +52,7 @@ const listCommand = defineCommand({
   },
 });
 
-const enableCommand = defineCommand({
+const enableCommand = defineClusterCommand({
   name: 'enable',
   summary: 'Enable an add-on, and wait until it is ready',
   usage: 'NAME [flags]',
@@ -104,19 +100,28 @@ wherry addon enable dns --force-conflicts`,
     ),
     timeout: duration('The length of time to wait until the add-on is ready; zero means do not wait', waitMs),
   },
+  argumentChoices: addOns.map(({ name }) => name),
+  needs: ['admin-api'],
+  checkArguments: (invocation) => {
+    const { flags, args } = invocation;
+    const { name } = findAddOn(args);
+    if (flags.definitions !== '' && name !== 'gateway')
+      throw new UsageError('--definitions is only for the add-on gateway');
+    if (name !== 'shared' && (flags['nfs-server'] || flags.node || flags.path))
+      throw new UsageError('--nfs-server, --node and --path are only for the add-on shared');
+    const [httpsFlag] = givenHttpsFlags(invocation);
+    if (name !== 'ingress' && httpsFlag !== undefined)
+      throw new UsageError(`--${httpsFlag} is only for the add-on ingress`);
+  },
   run: async (invocation) => {
     const { flags, io, err, out } = invocation;
     const addOn = findAddOn(invocation.args);
     const { definitions: source, 'force-conflicts': force } = flags;
-    if (source !== '' && addOn.name !== 'gateway') throw new UsageError('--definitions is only for the add-on gateway');
     const isShared = addOn.name === 'shared';
-    if (!isShared && (flags['nfs-server'] || flags.node || flags.path))
-      throw new UsageError('--nfs-server, --node and --path are only for the add-on shared');
     const isIngress = addOn.name === 'ingress';
-    const [httpsFlag] = givenHttpsFlags(invocation);
-    if (!isIngress && httpsFlag !== undefined) throw new UsageError(`--${httpsFlag} is only for the add-on ingress`);
-    await using client = await adminClient(invocation, flags.home);
-    await requireApi(client);
+    const client = await invocation.session.client();
+    const simulated = await findSimulatedAddOns(client);
+    if (simulated !== undefined) return out(describeSimulated(addOn, simulated, givenHttpsFlags(invocation)));
     if (addOn.name === 'gateway') {
       const { release, warnings } = await installDefinitions(client, { source, force, io });
       for (const warning of warnings) err(`Warning: ${warning}\n`);
@@ -145,7 +150,7 @@ wherry addon enable dns --force-conflicts`,
   },
 });
 
-const disableCommand = defineCommand({
+const disableCommand = defineClusterCommand({
   name: 'disable',
   summary: 'Remove an add-on from the cluster',
   usage: 'NAME [flags]',
@@ -154,12 +159,16 @@ const disableCommand = defineCommand({
 Definitions of custom resources, your routes and Gateways, and ACME certificates are never deleted. The add-on "shared"
 can be disabled only when it has no volumes, and deletes no files.`,
   flags: homeFlag,
+  needs: ['admin-api'],
+  argumentChoices: addOns.map(({ name }) => name),
+  checkArguments: ({ args }) => void findAddOn(args),
   run: async (invocation) => {
-    const { flags, err, out } = invocation;
+    const { err, out } = invocation;
     const addOn = findAddOn(invocation.args);
-    await using client = await adminClient(invocation, flags.home);
-    await requireApi(client);
+    const client = await invocation.session.client();
     const recordOf = await readAddOnRecords(client);
+    if (recordOf(addOn.name).applied === undefined && (await findSimulatedAddOns(client))?.includes(addOn.name))
+      throw new CliError(`add-on ${addOn.name} is a part of this simulated cluster, and cannot be disabled`);
     const dependent = addOns.find(({ name, needs }) => needs === addOn.name && recordOf(name).enabled === true);
     if (dependent !== undefined)
       throw new CliError(`add-on ${dependent.name} needs add-on ${addOn.name}; disable ${dependent.name} first`);
@@ -197,6 +206,13 @@ async function apply(
   const { messages, failed } = await applyAddOn(client, addOn, { record, values, force });
   for (const message of messages) err(`Warning: ${message}\n`);
   if (failed) throw new CliError(`add-on ${addOn.name} could not be applied completely`);
+}
+
+/** Returns the result of `enable` in a simulated cluster. @throws {CliError} unless the add-on already works there */
+function describeSimulated({ name }: AddOn, simulated: readonly string[], [httpsFlag]: readonly string[]): string {
+  if (simulated.includes(name) && httpsFlag === undefined) return `add-on ${name} is simulated, and already works\n`;
+  const subject = httpsFlag === undefined ? `add-on ${name}` : `--${httpsFlag}`;
+  throw new CliError(`${subject} needs real pods, and this cluster is simulated. Use a cluster of "up" or "init"`);
 }
 
 function findAddOn(args: readonly string[]): AddOn {

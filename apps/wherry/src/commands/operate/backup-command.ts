@@ -2,10 +2,9 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import type { VolumeRecord } from '@wherry/api';
-import { bool, CliError, defineCommand, string, UsageError } from '@wherry/command-line';
+import { bool, CliError, string, UsageError } from '@wherry/command-line';
 import { leavingFreeSpace } from '@wherry/host';
 import { goneDirectoryProblem } from '@wherry/store/backup-directory';
-import { withPlainErrors } from '../../checks/host-checks.ts';
 import { describeVolume } from '../../host/files/local-volumes.ts';
 import { readHost, requireHost } from '../../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
@@ -20,9 +19,11 @@ import { makeBackup, makeVolumeBackup, type VolumeSelection } from '../../store/
 import { scheduleOf } from '../../store/backups/schedule.ts';
 import { writePrivateFile, readStore } from '../../store/read-store.ts';
 import { etcdConnectionFlags, requireArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
+import { requireOutputFile } from '../output-file.ts';
 import { formatBytes } from '../output.ts';
 
-export const backupCommand = defineCommand({
+export const backupCommand = defineClusterCommand({
   name: 'backup',
   summary: 'Save the store, the keys and the settings of the cluster to one private file',
   usage: '(FILE | --scheduled) [flags]',
@@ -49,14 +50,23 @@ wherry backup --volumes --claim=default/data-db-0 ~/db.backup`,
     scheduled: bool('Make the scheduled backup of this host now, and run its backup.command'),
     ...etcdConnectionFlags,
   },
+  needs: ({ flags, changed }) => {
+    // The data of volumes can outlast its cluster.
+    if (flags.volumes || changed('claim')) return ['host-files'];
+    return [flags.scheduled ? 'host' : 'control-plane', 'host-files'];
+  },
+  checkArguments: (invocation) => {
+    const { flags, args, changed } = invocation;
+    if (!flags.scheduled) requireOutputFile(invocation, 'backup file');
+    else if (flags.volumes || changed('claim') || flags['skip-hooks'] || args.length > 0)
+      throw new UsageError('with --scheduled, the settings of this host choose the file and its content');
+  },
   run: async (invocation) => {
-    const { flags, args, io, out, changed } = invocation;
+    const { flags, io, out, changed } = invocation;
     const paths = clusterPaths(flags.home || undefined);
     const claim = changed('claim') ? flags.claim : undefined;
     const hasVolumes = flags.volumes || claim !== undefined;
-    if (flags.scheduled && (hasVolumes || flags['skip-hooks'] || args.length > 0))
-      throw new UsageError('with --scheduled, the settings of this host choose the file and its content');
-    if (flags.scheduled) return out(`Backup saved at ${await withPlainErrors(() => backUpAsScheduled(paths))}\n`);
+    if (flags.scheduled) return out(`Backup saved at ${await backUpAsScheduled(paths)}\n`);
 
     const [file] = requireArguments(invocation, ['backup file']);
     const path = resolve(io.cwd, file);
@@ -88,7 +98,7 @@ wherry backup --volumes --claim=default/data-db-0 ~/db.backup`,
       return selection;
     };
     const hooks = new VolumeHooks(paths, { isSkipped: flags['skip-hooks'], signal: io.signal });
-    const { omitted } = await withPlainErrors(() => omittingFailedVolumes(paths, { volumes, hasStore, hooks }, save));
+    const { omitted } = await omittingFailedVolumes(paths, { volumes, hasStore, hooks }, save);
     const failures = describeFailures(omitted, hooks.postFailures);
     if (failures !== '') throw new CliError(failures);
   },

@@ -4,7 +4,6 @@ import {
   bool,
   CliError,
   type CommandSpec,
-  defineCommand,
   duration,
   type Invocation,
   shortDuration,
@@ -25,25 +24,27 @@ import { hasHadKeys, requireClusterKeys } from '../../certs/lost-keys.ts';
 import { renewCertificate } from '../../certs/renew-certificates.ts';
 import { checkRestart } from '../../checks/check-restart.ts';
 import { checkFiles, repairFiles } from '../../checks/files/repair-files.ts';
-import { failOnProblems, withPlainErrors } from '../../checks/host-checks.ts';
+import { failOnProblems } from '../../checks/host-checks.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { healthProblem, waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { hasUpServices } from '../../daemons/service-files.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { findCompleteHost } from '../../host/host.ts';
-import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
-import { requireRoot } from '../../host/requirements.ts';
-import { adminClient } from '../admin-client.ts';
-import { homeFlag, requireArguments } from '../flags.ts';
+import { homeFlag, noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
-const checkCommand = defineCommand({
+const renewableNames = knownCertificates.filter(({ storage }) => storage.as !== 'kubelet').map(({ name }) => name);
+
+const checkCommand = defineClusterCommand({
   name: 'check-expiration',
   summary: 'Show when the certificates of this host expire',
   usage: '[flags]',
   flags: homeFlag,
+  needs: ['host', 'host-files'],
+  checkArguments: noArguments,
   run: async (invocation) => {
     const { flags, out, err, io } = invocation;
     const paths = pathsFromFlags(invocation, flags.home);
@@ -54,7 +55,7 @@ const checkCommand = defineCommand({
   },
 });
 
-const renewCommand = defineCommand({
+const renewCommand = defineClusterCommand({
   name: 'renew',
   summary: 'Renew certificates of this host',
   usage: 'all|NAME ... [flags]',
@@ -62,13 +63,15 @@ const renewCommand = defineCommand({
 same. No apiserver is needed if the private key of the CA is on this host. Hosts also renew their certificates by
 themselves; see "wherry maintain".
 
-Names: ${knownCertificates
-    .filter(({ storage }) => storage.as !== 'kubelet')
-    .map(({ name }) => name)
-    .join(', ')}`,
+Names: ${renewableNames.join(', ')}`,
   examples: `# Renew all certificates of this host, and restart the daemons that use them
 wherry certs renew all --restart`,
   flags: { ...homeFlag, restart: bool('Restart the daemons that use the renewed certificates, one at a time') },
+  needs: ['host', 'host-files'],
+  argumentChoices: ['all', ...renewableNames],
+  checkArguments: ({ args }) => {
+    if (args.length === 0) throw new UsageError('specify "all", or the names of the certificates to renew');
+  },
   run: async (invocation) => {
     const { args, flags, out, io } = invocation;
     const paths = pathsFromFlags(invocation, flags.home);
@@ -100,7 +103,7 @@ wherry certs renew all --restart`,
   },
 });
 
-const rotateCommand = defineCommand({
+const rotateCommand = defineClusterCommand({
   name: 'rotate',
   summary: 'Replace the authorities of the cluster and the key of its service accounts',
   usage: '[flags]',
@@ -117,20 +120,20 @@ hosts follow by themselves. Pods keep running. After any interruption, the same 
     force: bool('Drop the old keys although workers or pods may still need them'),
     timeout: duration('Limit of each wait for hosts or pods', 600_000),
   },
+  needs: ['control-plane', 'root'],
+  checkArguments: noArguments,
   run: async (invocation) => {
     const { flags, out } = invocation;
-    requireArguments(invocation, []);
     const { until, force, timeout: timeoutMs } = flags;
     if (until !== 'trust' && until !== 'sign' && until !== 'drop')
       throw new UsageError('--until must be trust, sign or drop');
-    requireRoot('wherry certs rotate');
     const { rotateKeys } = await import('../../life-cycle/rotation/rotate-keys.ts');
     const paths = pathsFromFlags(invocation, flags.home);
-    out(await withPlainErrors(() => rotateKeys(paths, { until, force, timeoutMs, print: out })));
+    out(await rotateKeys(paths, { until, force, timeoutMs, print: out }));
   },
 });
 
-const uploadCommand = defineCommand({
+const uploadCommand = defineClusterCommand({
   name: 'upload',
   summary: 'Upload the certificates that control planes share, so that another control plane can join',
   usage: '[flags]',
@@ -139,23 +142,24 @@ const uploadCommand = defineCommand({
 They are stored in the Secret kubeadm-certs in the namespace kube-system, and deleted after two hours. The encryption key
 is not stored in the cluster; pass it to "wherry join --control-plane" with --certificate-key.`,
   flags: { ...homeFlag, 'certificate-key': string('Key for encrypting the certificates (default: a random key)') },
+  needs: ['control-plane', 'host-files', 'joinable-api'],
   run: async (invocation) => {
     const { flags, out } = invocation;
     const paths = pathsFromFlags(invocation, flags.home);
     const key = flags['certificate-key'] || generateCertificateKey();
-    await using client = await adminClient(invocation, flags.home);
+    const client = await invocation.session.client();
     if (hasHadKeys(paths)) requireClusterKeys(paths);
-    await requireApi(client);
     await uploadCertificates(client, paths.pki, key);
     out(`${key}\n`);
   },
 });
 
-const keyCommand = defineCommand({
+const keyCommand = defineClusterCommand({
   name: 'certificate-key',
   summary: 'Generate and print a key for encrypting uploaded certificates',
   usage: '',
   flags: {},
+  needs: [],
   run: async ({ out }) => {
     out(`${generateCertificateKey()}\n`);
     return Promise.resolve();
@@ -189,7 +193,6 @@ function selectCertificates(
   certificates: readonly FoundCertificate[],
   now: Date,
 ): readonly FoundCertificate[] {
-  if (args.length === 0) throw new UsageError('specify "all", or the names of the certificates to renew');
   if (args.includes('all'))
     return certificates.filter(
       ({ known, cert }) => known.storage.as !== 'kubelet' || (cert !== undefined && !isValidAt(cert, now)),

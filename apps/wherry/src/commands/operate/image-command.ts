@@ -1,7 +1,6 @@
 import type { Node } from '@wherry/api';
 import {
   type CommandSpec,
-  defineCommand,
   list,
   SilentExit,
   string,
@@ -13,6 +12,8 @@ import {
 import { findEngineImages, openImageArchive } from '../../runtimes/images/image-source.ts';
 import { architectureProblem, type NodeImages } from '../../runtimes/images/image.ts';
 import { loadImagesOnNode, readNodeImages, selectNodes } from '../../runtimes/images/load-images.ts';
+import { noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
 const clearLine = '\r\x1b[2K';
 
@@ -28,7 +29,7 @@ const nodeFlags = {
   selector: string("Selector (label query) of the nodes, supports '=', '==', '!=', 'in', 'notin'.", '', { short: 'l' }),
 };
 
-const load = defineCommand({
+const load = defineClusterCommand({
   name: 'load',
   summary: 'Copy images from the local Docker engine, or from an archive, to the nodes',
   usage: '(IMAGE... | -f FILE) [flags]',
@@ -56,8 +57,11 @@ wherry image load -f web.tar.gz
 # Copy an image from another host
 ssh build-host docker save shop/web:1.2 | wherry image load -f -`,
   flags: { ...nodeFlags, file: string('Archive with the images, or - for standard input', '', { short: 'f' }) },
-  run: async ({ session, io, args, flags }) => {
+  needs: ['api'],
+  checkArguments: ({ args, flags }) => {
     if ((args.length === 0) === (flags.file === '')) throw new UsageError('name the images, or an archive with --file');
+  },
+  run: async ({ session, io, args, flags }) => {
     const nodes = await selectNodes(session, flags.nodes, flags.selector);
     await using source = flags.file === '' ? await findEngineImages(args, io) : await openImageArchive(flags.file, io);
     const names = source.images.flatMap((image) => image.names).join(', ');
@@ -75,7 +79,7 @@ ssh build-host docker save shop/web:1.2 | wherry image load -f -`,
   },
 });
 
-const listImages = defineCommand({
+const listImages = defineClusterCommand({
   name: 'list',
   aliases: ['ls'],
   summary: 'List the images of the nodes',
@@ -86,8 +90,9 @@ wherry image list
 # List the images of one node
 wherry image list --nodes=node-1`,
   flags: nodeFlags,
-  run: async ({ session, args, flags, out, err }) => {
-    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
+  needs: ['api'],
+  checkArguments: noArguments,
+  run: async ({ session, flags, out, err }) => {
     const nodes = await selectNodes(session, flags.nodes, flags.selector);
     const found = new Map<string, NodeImages>();
     const read = async (node: Node): Promise<void> => {

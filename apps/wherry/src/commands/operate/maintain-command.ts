@@ -1,21 +1,20 @@
 import { rmSync } from 'node:fs';
-import { bool, type CommandSpec, defineCommand, UsageError } from '@wherry/command-line';
+import { bool, type CommandSpec } from '@wherry/command-line';
 import { demoImage, recordImage } from '../../add-ons/images/image-record.ts';
 import { updateAdminKubeconfig } from '../../certs/users/admin-user.ts';
-import { withPlainErrors } from '../../checks/host-checks.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { requireHost, updateHost } from '../../host/host.ts';
 import { withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import { idleRecordPath } from '../../life-cycle/maintenance/idle-record.ts';
 import { lookForSplit } from '../../life-cycle/maintenance/look-for-split.ts';
 import { type ClusterWork, findClusterWork, hasPendingWork } from '../../life-cycle/maintenance/pending-work.ts';
 import { recordIdleHost } from '../../life-cycle/maintenance/record-idle-host.ts';
 import { hasUnreportedBackups } from '../../store/backups/schedule.ts';
-import { homeFlag } from '../flags.ts';
+import { homeFlag, noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
-export const maintainCommand: CommandSpec = defineCommand({
+export const maintainCommand: CommandSpec = defineClusterCommand({
   name: 'maintain',
   summary: 'Renew the certificates of this host that are due, restore its images, and follow a new address',
   usage: '[flags]',
@@ -34,23 +33,23 @@ Each host runs this command by itself, at its start and regularly afterwards. It
       'Remove all images whose files have lost their content, and their containers in this cluster',
     ),
   },
-  run: async ({ flags, args, out, io }) => {
-    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
-    requireRoot('wherry maintain');
+  needs: ['host', 'root'],
+  checkArguments: noArguments,
+  run: async ({ flags, out, io }) => {
     const paths = clusterPaths(flags.home || undefined);
     if (flags['demo-image']) await recordDemoImage(paths);
     if (flags['remove-damaged-images']) {
       const { removeDamagedImages } = await import('../../life-cycle/maintenance/remove-damaged-images.ts');
-      await withPlainErrors(() => removeDamagedImages(paths, out));
+      await removeDamagedImages(paths, out);
     }
     let isIdle = false;
     try {
       isIdle = !(await hasPendingWork(paths, io.now()));
       if (!isIdle) await doHostWork(paths, out, io.now);
     } finally {
-      const work = await withPlainErrors(() => doClusterWork(paths, out));
+      const work = await doClusterWork(paths, out);
       isIdle &&= work === 'none';
-      await withPlainErrors(() => lookForSplit(paths, out, io.now()));
+      await lookForSplit(paths, out, io.now());
     }
     if (isIdle) await recordIdleHost(paths, io.now());
   },

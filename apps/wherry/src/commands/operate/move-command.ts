@@ -1,10 +1,9 @@
 import { familyOf } from '@wherry/basics';
-import { CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
+import { CliError, type CommandSpec, string } from '@wherry/command-line';
 import { readAddressState } from '@wherry/host';
 import { repairBeforeStart } from '../../checks/files/repair-files.ts';
-import { failOnProblems, newAddressProblems, withPlainErrors } from '../../checks/host-checks.ts';
+import { failOnProblems, newAddressProblems } from '../../checks/host-checks.ts';
 import type { Host } from '../../config/host.ts';
-import { setupOf } from '../../config/setup.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { requireHost } from '../../host/host.ts';
 import { requireApi, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
@@ -17,12 +16,12 @@ import {
   waitForAddresses,
 } from '../../host/network/node-addresses.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import { findNewAddress, useSecondaryAddress } from '../../life-cycle/maintenance/follow-address.ts';
 import { completeMove, moveHost } from '../../life-cycle/maintenance/move-host.ts';
-import { homeFlag } from '../flags.ts';
+import { homeFlag, noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
-export const moveCommand: CommandSpec = defineCommand({
+export const moveCommand: CommandSpec = defineClusterCommand({
   name: 'move',
   summary: 'Make the daemons of this host use its new IP address',
   usage: '[flags]',
@@ -37,15 +36,13 @@ planes needs this command, and a majority of the others. Move them one at a time
       'The new address; with dual stack, one of each family may be given (default: the one that this host uses to reach others)',
     ),
   },
-  run: async ({ flags, args, out }) => {
-    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
-    requireRoot('wherry move');
+  needs: ['host-of-init', 'root'],
+  checkArguments: noArguments,
+  run: async ({ flags, out }) => {
     const paths = clusterPaths(flags.home || undefined);
-    if (!setupOf(requireHost(paths)).keepsAddress)
-      throw new CliError('this cluster was started by "wherry up", which uses the current address; run it again');
     using _lock = await lockHost(paths);
     await repairBeforeStart(paths);
-    out(await withPlainErrors(() => move(paths, requireHost(paths), splitAddresses(flags['node-ip'] || undefined))));
+    out(await move(paths, requireHost(paths), splitAddresses(flags['node-ip'] || undefined)));
   },
 });
 

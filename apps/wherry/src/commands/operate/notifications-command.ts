@@ -1,15 +1,26 @@
-import { type CommandSpec, defineCommand, type Invocation, type Io, readInput, string } from '@wherry/command-line';
-import { failOnProblems, withPlainErrors } from '../../checks/host-checks.ts';
+import { shellWord } from '@wherry/basics';
+import { typedCommandAsRoot } from '@wherry/bundle/typed-command';
+import { type CommandSpec, type Invocation, type Io, readInput, string } from '@wherry/command-line';
+import { failOnProblems } from '../../checks/host-checks.ts';
 import { formatOf, notificationProblems, type NotificationSettings } from '../../config/notification-settings.ts';
 import { parseYamlDocuments } from '../../config/yaml-documents.ts';
-import { requireHost } from '../../host/host.ts';
-import { type ClusterPaths, clusterPaths, commandFor } from '../../host/paths.ts';
-import { requireRoot } from '../../host/requirements.ts';
+import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { homeArgs } from '../../host/processes/processes.ts';
 import { changeNotifications, checkAndNotify, testNotifications } from '../../life-cycle/notifications/notify.ts';
 import { homeFlag } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 import { askForSecret } from '../output.ts';
 
-const enableCommand = defineCommand({
+const onThisHost = {
+  needs: ['host', 'root'],
+  checkArguments: ({ args }: Pick<Invocation, 'args'>): void => {
+    // The error must not repeat a URL.
+    if (args.length > 0)
+      failOnProblems(['the command takes no arguments, because other users of the host could see a URL there']);
+  },
+} as const;
+
+const enableCommand = defineClusterCommand({
   name: 'enable',
   summary: 'Set the URL that gets the messages of this host, and start the checks',
   usage: '[-f FILE] [flags]',
@@ -24,43 +35,45 @@ sudo wherry notifications enable
 # Read the settings from a file
 sudo wherry notifications enable -f notifications.yaml`,
   flags: { ...homeFlag, filename: string('File with the URL or the settings', '-', { short: 'f' }) },
-  run: (invocation) =>
-    onThisHost(invocation, async (paths) => {
-      requireHost(paths);
-      const settings = await readSettings(invocation.flags.filename, invocation.io);
-      await changeNotifications(paths, settings);
-      const test = commandFor(paths, 'notifications test');
-      invocation.out(`This host sends notifications to ${formatOf(settings)}. To try them, run: ${test}\n`);
-    }),
+  ...onThisHost,
+  run: async (invocation) => {
+    const paths = pathsOf(invocation);
+    const settings = await readSettings(invocation.flags.filename, invocation.io);
+    await changeNotifications(paths, settings);
+    const test = [typedCommandAsRoot(), 'notifications test', ...homeArgs(paths).map(shellWord)].join(' ');
+    invocation.out(`This host sends notifications to ${formatOf(settings)}. To try them, run: ${test}\n`);
+  },
 });
 
-const disableCommand = defineCommand({
+const disableCommand = defineClusterCommand({
   name: 'disable',
   summary: 'End the checks of this host, and delete its URLs',
   usage: '[flags]',
   flags: homeFlag,
-  run: (invocation) =>
-    onThisHost(invocation, async (paths) => {
-      requireHost(paths);
-      await changeNotifications(paths, undefined);
-      invocation.out('This host sends no notifications.\n');
-    }),
+  ...onThisHost,
+  run: async (invocation) => {
+    const paths = pathsOf(invocation);
+    await changeNotifications(paths, undefined);
+    invocation.out('This host sends no notifications.\n');
+  },
 });
 
-const testCommand = defineCommand({
+const testCommand = defineClusterCommand({
   name: 'test',
   summary: 'Send a test message, and call the heartbeat URL',
   usage: '[flags]',
   flags: homeFlag,
-  run: (invocation) => onThisHost(invocation, (paths) => testNotifications(paths, invocation.io, invocation.out)),
+  ...onThisHost,
+  run: (invocation) => testNotifications(pathsOf(invocation), invocation.io, invocation.out),
 });
 
-const checkCommand = defineCommand({
+const checkCommand = defineClusterCommand({
   name: 'check',
   summary: 'Look for problems once, and send the messages that are due; each host runs this by itself',
   usage: '[flags]',
   flags: homeFlag,
-  run: (invocation) => onThisHost(invocation, (paths) => checkAndNotify(paths, invocation.io, invocation.out)),
+  ...onThisHost,
+  run: (invocation) => checkAndNotify(pathsOf(invocation), invocation.io, invocation.out),
 });
 
 export const notificationsCommand: CommandSpec = {
@@ -71,15 +84,8 @@ export const notificationsCommand: CommandSpec = {
   subcommands: [enableCommand, disableCommand, testCommand, checkCommand],
 };
 
-async function onThisHost(
-  { flags, args }: Pick<Invocation<typeof homeFlag>, 'flags' | 'args'>,
-  work: (paths: ClusterPaths) => Promise<void>,
-): Promise<void> {
-  // The error must not repeat a URL.
-  if (args.length > 0)
-    failOnProblems(['the command takes no arguments, because other users of the host could see a URL there']);
-  requireRoot('wherry notifications');
-  await withPlainErrors(() => work(clusterPaths(flags.home || undefined)));
+function pathsOf({ flags }: Pick<Invocation<typeof homeFlag>, 'flags'>): ClusterPaths {
+  return clusterPaths(flags.home || undefined);
 }
 
 async function readSettings(filename: string, io: Io): Promise<NotificationSettings> {

@@ -1,15 +1,14 @@
-import { bool, CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
+import { bool, type CommandSpec, string } from '@wherry/command-line';
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
-import { withPlainErrors } from '../../checks/host-checks.ts';
 import { requireHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import { recover, replaceMember } from '../../life-cycle/restore/recover.ts';
-import { homeFlag } from '../flags.ts';
+import { homeFlag, noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 import { confirm } from '../output.ts';
 import { restoredStoreAdvice } from '../volume/volume-advice.ts';
 
-export const recoverCommand: CommandSpec = defineCommand({
+export const recoverCommand: CommandSpec = defineClusterCommand({
   name: 'recover',
   summary: 'Make this control plane a cluster again after the loss of the others, or copy the store from one of them',
   usage: '[flags]',
@@ -31,21 +30,18 @@ wherry recover --from=10.0.0.2`,
     from: string('IP address of a working control plane, whose store this host joins as a new member'),
     ...homeFlag,
   },
-  run: async ({ flags, args, changed, io, out }) => {
-    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
-    requireRoot('wherry recover');
+  needs: ['control-plane', 'root'],
+  checkArguments: noArguments,
+  run: async ({ flags, changed, io, out }) => {
     const home = flags.home || undefined;
     const paths = clusterPaths(home);
     const ask = async (question: string): Promise<void> => {
       if (!flags.yes) await confirm(io, 'recover', question, 'use --yes if the other control planes are gone for good');
     };
-    await withPlainErrors(async () => {
-      const host = requireHost(paths);
-      if (host.role === 'worker') throw new CliError('this host is a worker; run the command on a control plane');
-      await lockAndRepair(paths);
-      if (changed('from')) return out(await replaceMember(paths, host, flags.from));
-      out(await recover(paths, host, { home, confirm: ask }));
-      out(await restoredStoreAdvice(paths));
-    });
+    const host = requireHost(paths);
+    await lockAndRepair(paths);
+    if (changed('from')) return out(await replaceMember(paths, host, flags.from));
+    out(await recover(paths, host, { home, confirm: ask }));
+    out(await restoredStoreAdvice(paths));
   },
 });

@@ -1,19 +1,19 @@
-import { type CommandSpec, defineCommand, duration, CliError } from '@wherry/command-line';
+import { type CommandSpec, duration, CliError } from '@wherry/command-line';
 import { checkRestart } from '../../checks/check-restart.ts';
 import { repairBeforeStart } from '../../checks/files/repair-files.ts';
-import { withPlainErrors } from '../../checks/host-checks.ts';
+import { daemonNames } from '../../config/extra-args.ts';
 import { withRequiredStore } from '../../daemons/host-daemons.ts';
 import { selectServices, chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import type { DaemonState, DaemonManager } from '../../daemons/managers/daemon-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import { prepareRestart } from '../../life-cycle/maintenance/maintain.ts';
 import { requireStore } from '../../store/missing-store.ts';
 import { homeFlag } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
-export const restartCommand: CommandSpec = defineCommand({
+export const restartCommand: CommandSpec = defineClusterCommand({
   name: 'restart',
   summary: 'Restart the daemons of this host',
   usage: '[NAME...] [flags]',
@@ -29,8 +29,9 @@ address.`,
     ...homeFlag,
     timeout: duration('Time to wait for each daemon to become healthy', 60_000),
   },
+  needs: ['host', 'root'],
+  argumentChoices: daemonNames,
   run: async ({ flags, args, out }) => {
-    requireRoot('wherry restart');
     const paths = clusterPaths(flags.home || undefined);
     if (args.length === 0 || args.includes('apiserver')) requireStore(paths);
     const services = chooseDaemonManager(paths);
@@ -38,12 +39,12 @@ address.`,
     await repairBeforeStart(paths, args);
     const chosen = await selectServices(services, args);
     if (args.length === 0) {
-      const outcome = await withPlainErrors(() => prepareRestart(paths, out));
+      const outcome = await prepareRestart(paths, out);
       if (outcome === 'restarted') return;
     }
     await checkRestart(paths, services, chosen);
     await services.replaceSupervisor();
-    await withPlainErrors(() => restartInOrder(paths, services, chosen, { timeoutMs: flags.timeout, out }));
+    await restartInOrder(paths, services, chosen, { timeoutMs: flags.timeout, out });
   },
 });
 

@@ -1,15 +1,14 @@
 import { resolve } from 'node:path';
-import { CliError, type CommandSpec, defineCommand, list, string, bool, UsageError } from '@wherry/command-line';
-import { withPlainErrors } from '../../checks/host-checks.ts';
+import { CliError, type CommandSpec, list, string, bool, UsageError } from '@wherry/command-line';
 import { clusterPaths } from '../../host/paths.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import { restoreVolumes } from '../../life-cycle/backups/restore-volumes.ts';
 import { restoreInPlace } from '../../life-cycle/restore/restore-in-place.ts';
 import { restore } from '../../life-cycle/restore/restore.ts';
-import { givenRuntime, liveRestoreFlag, runtimeFlags, requireArguments } from '../flags.ts';
+import { givenRuntime, liveRestoreFlag, runtimeFlags, requireArguments, exactArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 import { restoredStoreAdvice } from '../volume/volume-advice.ts';
 
-export const restoreCommand: CommandSpec = defineCommand({
+export const restoreCommand: CommandSpec = defineClusterCommand({
   name: 'restore',
   summary: 'Restore a backup on this empty host, or in place on a control plane',
   usage: 'FILE [flags]',
@@ -45,10 +44,11 @@ wherry restore --volumes --claim=default/data-db-0 --overwrite ~/wherry.backup`,
     'ignore-preflight-errors': list("Preflight checks whose errors to ignore; 'all' ignores the errors of all checks"),
     home: string('Directory for all files of this cluster, instead of /var/lib, /etc, /run and /var/log'),
   },
+  needs: ({ flags }) => (flags['in-place'] ? ['control-plane', 'root'] : ['root']),
+  checkArguments: exactArguments('backup file'),
   run: async (invocation) => {
     const [file] = requireArguments(invocation, ['backup file']);
     const { flags, io, out, changed, session } = invocation;
-    requireRoot('wherry restore');
     const options = {
       file: resolve(io.cwd, file),
       home: flags.home || undefined,
@@ -65,7 +65,7 @@ wherry restore --volumes --claim=default/data-db-0 --overwrite ~/wherry.backup`,
     if (flags.overwrite && !onlyVolumes) throw new UsageError('--overwrite needs --volumes');
     if (flags['in-place'] && onlyVolumes) throw new UsageError('run --volumes and --in-place one after the other');
     const restoreStore = async (work: () => Promise<string>): Promise<void> => {
-      out(await withPlainErrors(work));
+      out(await work());
       out(await restoredStoreAdvice(clusterPaths(options.home)));
     };
     if (!flags['in-place'] && !onlyVolumes) return restoreStore(() => restore(options));
@@ -74,8 +74,6 @@ wherry restore --volumes --claim=default/data-db-0 --overwrite ~/wherry.backup`,
         `${onlyVolumes ? '--volumes' : '--in-place'} keeps the address and the container runtime of this host, so omit their flags`,
       );
     if (!onlyVolumes) return restoreStore(() => restoreInPlace(options.file, options.home));
-    await withPlainErrors(() =>
-      restoreVolumes(clusterPaths(options.home), options.file, { claim, overwrite: flags.overwrite }),
-    );
+    await restoreVolumes(clusterPaths(options.home), options.file, { claim, overwrite: flags.overwrite });
   },
 });

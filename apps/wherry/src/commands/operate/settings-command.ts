@@ -3,16 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { programPath } from '@wherry/bundle/program-path';
-import {
-  CliError,
-  type CommandSpec,
-  defineCommand,
-  openEditor,
-  readInput,
-  string,
-  UsageError,
-} from '@wherry/command-line';
-import { withPlainErrors } from '../../checks/host-checks.ts';
+import { CliError, type CommandSpec, openEditor, readInput, string, UsageError } from '@wherry/command-line';
 import {
   isSameSettings,
   setSettings,
@@ -25,9 +16,10 @@ import { daemonNames } from '../../config/extra-args.ts';
 import type { Host } from '../../config/host.ts';
 import type { Settings } from '../../config/settings.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import { applySettings, hasOutdatedSettings } from '../../life-cycle/settings/apply-settings.ts';
 import { openSettingsTarget } from '../../life-cycle/settings/host-target.ts';
+import { noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
 const flags = { home: string('Directory of the cluster, if "up", "init" or "join" was run with --home') };
 
@@ -37,16 +29,13 @@ async function change(
   out: (text: string) => void,
   edit: (current: Settings, host: Host) => Settings | undefined | Promise<Settings | undefined>,
 ): Promise<void> {
-  requireRoot('wherry settings');
-  await withPlainErrors(async () => {
-    const target = openSettingsTarget(clusterPaths(home || undefined));
-    const current = await target.read();
-    const changed = await edit(current, target.host);
-    if (changed !== undefined) out(await applySettings(target, current, changed));
-  });
+  const target = openSettingsTarget(clusterPaths(home || undefined));
+  const current = await target.read();
+  const changed = await edit(current, target.host);
+  if (changed !== undefined) out(await applySettings(target, current, changed));
 }
 
-const setCommand = defineCommand({
+const setCommand = defineClusterCommand({
   name: 'set',
   summary: 'Set flags of the daemons, or the schedule of backups',
   usage: 'NAME=VALUE... [flags]',
@@ -59,30 +48,39 @@ wherry settings set kubelet.node-labels=disk=ssd,rack=r1
 # Back up the store every 12 hours, and keep 10 backups
 wherry settings set backup.interval=12h backup.retention=10`,
   flags,
-  run: ({ flags: { home }, args, out }) => {
+  needs: ['host', 'root'],
+  checkArguments: ({ args }) => {
     if (args.length === 0) throw new UsageError('no setting was given');
+  },
+  run: ({ flags: { home }, args, out }) => {
     return change(home, out, (current, { role }) => setSettings(current, args, role));
   },
 });
 
-const unsetCommand = defineCommand({
+const unsetCommand = defineClusterCommand({
   name: 'unset',
   summary: 'Remove settings, so that the defaults apply again',
   usage: 'NAME... [flags]',
   flags,
-  run: ({ flags: { home }, args, out }) => {
+  needs: ['host', 'root'],
+  checkArguments: ({ args }) => {
     if (args.length === 0) throw new UsageError('no setting was given');
+  },
+  run: ({ flags: { home }, args, out }) => {
     return change(home, out, (current, { role }) => unsetSettings(current, args, role));
   },
 });
 
-const addNameCommand = defineCommand({
+const addNameCommand = defineClusterCommand({
   name: 'add-api-name',
   summary: "Add DNS names or IP addresses to the API's certificate",
   usage: 'NAME... [flags]',
   flags,
-  run: ({ flags: { home }, args, out }) => {
+  needs: ['host', 'root'],
+  checkArguments: ({ args }) => {
     if (args.length === 0) throw new UsageError('no name was given');
+  },
+  run: ({ flags: { home }, args, out }) => {
     return change(home, out, ({ cluster, ...others }) => {
       const certSANs = [...new Set([...(cluster.apiServer?.certSANs ?? []), ...args])];
       return { ...others, cluster: { ...cluster, apiServer: { ...cluster.apiServer, certSANs } } };
@@ -90,11 +88,13 @@ const addNameCommand = defineCommand({
   },
 });
 
-const editCommand = defineCommand({
+const editCommand = defineClusterCommand({
   name: 'edit',
   summary: 'Edit the settings in the editor specified by KUBE_EDITOR or EDITOR',
   usage: '[flags]',
   flags,
+  needs: ['host', 'root'],
+  checkArguments: noArguments,
   run: ({ flags: { home }, out, io }) =>
     change(home, out, async (current) => {
       const folder = await mkdtemp(join(tmpdir(), 'wherry-settings-'));
@@ -112,7 +112,7 @@ const editCommand = defineCommand({
     }),
 });
 
-const applyCommand = defineCommand({
+const applyCommand = defineClusterCommand({
   name: 'apply',
   summary: 'Apply the settings of the cluster, or those in a file, to this host',
   usage: '[-f FILE] [flags]',
@@ -123,19 +123,22 @@ With -f, the settings in the file replace those of the cluster first.`,
     ...flags,
     filename: string('File with a ClusterConfiguration and an InitConfiguration', '', { short: 'f' }),
   },
-  run: ({ flags: { home, filename }, args, out, io }) => {
-    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
+  needs: ['host', 'root'],
+  checkArguments: noArguments,
+  run: ({ flags: { home, filename }, out, io }) => {
     return change(home, out, async (current) =>
       filename === '' ? current : parseSettings(await readInput(filename, io), filename, current),
     );
   },
 });
 
-const flagsCommand = defineCommand({
+const flagsCommand = defineClusterCommand({
   name: 'flags',
   summary: 'List the flags of a daemon',
   usage: `(${daemonNames.join(' | ')})`,
   flags: {},
+  needs: [],
+  argumentChoices: daemonNames,
   run: async ({ args }) => {
     const daemon = daemonNames.find((name) => name === args[0]);
     if (daemon === undefined || args.length > 1) throw new UsageError(`expected one of ${daemonNames.join(', ')}`);
@@ -148,7 +151,7 @@ const flagsCommand = defineCommand({
   },
 });
 
-export const settingsCommand: CommandSpec = defineCommand({
+export const settingsCommand: CommandSpec = defineClusterCommand({
   name: 'settings',
   summary: 'Show or change the settings of the cluster: flags of the daemons, and backups',
   usage: '[SUBCOMMAND] [flags]',
@@ -165,15 +168,15 @@ the old settings are restored. After a change for the whole cluster, run "wherry
 New hosts get the settings when they join.`,
   flags,
   subcommands: [setCommand, unsetCommand, addNameCommand, editCommand, applyCommand, flagsCommand],
-  run: async ({ flags: { home }, args, out, err }) => {
+  needs: ['host', 'root'],
+  checkArguments: ({ args }) => {
     if (args.length > 0) throw new UsageError(`unknown command ${JSON.stringify(args[0])}`);
-    requireRoot('wherry settings');
-    await withPlainErrors(async () => {
-      const target = openSettingsTarget(clusterPaths(home || undefined));
-      const settings = await target.read();
-      out(formatSettings(settings));
-      if (hasOutdatedSettings(target, settings))
-        err('This host runs with other settings. Run "wherry settings apply" to apply these.');
-    });
+  },
+  run: async ({ flags: { home }, out, err }) => {
+    const target = openSettingsTarget(clusterPaths(home || undefined));
+    const settings = await target.read();
+    out(formatSettings(settings));
+    if (hasOutdatedSettings(target, settings))
+      err('This host runs with other settings. Run "wherry settings apply" to apply these.\n');
   },
 });

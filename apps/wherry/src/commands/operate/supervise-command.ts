@@ -1,10 +1,12 @@
 import process from 'node:process';
-import { bool, CliError, type CommandSpec, defineCommand, duration, string } from '@wherry/command-line';
+import { bool, CliError, type CommandSpec, duration, string } from '@wherry/command-line';
 import { livenessTimeoutMs } from '../../daemons/supervisor/liveness-monitor.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { daemonEnvironment, supervisorCommandLine } from '../../host/processes/processes.ts';
+import { noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
-export const superviseCommand: CommandSpec = defineCommand({
+export const superviseCommand: CommandSpec = defineClusterCommand({
   name: 'supervise',
   summary: 'Run the daemons of this host and restart them when they fail, on hosts without systemd',
   usage: '[flags]',
@@ -27,6 +29,13 @@ supervisor is killed, the daemons keep running, and the next supervisor takes th
     'network-of': string('Only restore the rules of this machine for a named cluster', '', { hidden: true }),
     'exit-when-empty': bool('Exit if there are no daemons to run at the start', false, { hidden: true }),
   },
+  needs: ({ flags }) => {
+    // Older versions start the supervisor with the hidden flags, also for a host that is not set up yet.
+    const isInternal = flags['exit-when-empty'] || flags['only-hanging'] || flags['network-of'] !== '';
+    return isInternal ? [] : ['host', 'host-files'];
+  },
+  onNamedCluster: (name) => ['up', '--name', name],
+  checkArguments: noArguments,
   run: async ({ flags }) => {
     const command = supervisorCommandLine(
       clusterPaths(flags.home || undefined),

@@ -1,18 +1,18 @@
 import { buildInfo, describeBuild } from '@wherry/basics/build-info';
-import { bool, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
+import { bool, type CommandSpec, string } from '@wherry/command-line';
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
-import { withPlainErrors } from '../../checks/host-checks.ts';
 import { setupOf } from '../../config/setup.ts';
 import { formatVersionChange, hostVersions } from '../../daemons/managers/versions.ts';
 import { requireHost } from '../../host/host.ts';
 import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import { up } from '../../life-cycle/create/up.ts';
 import { hostAdminClient } from '../../life-cycle/steps/start-control-plane.ts';
 import { upgradeHost } from '../../life-cycle/upgrade/upgrade-host.ts';
+import { noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
-export const upgradeCommand: CommandSpec = defineCommand({
+export const upgradeCommand: CommandSpec = defineClusterCommand({
   name: 'upgrade',
   summary: 'Upgrade this host to the installed version: its daemons, their flags, and the add-ons of the cluster',
   usage: '[flags]',
@@ -31,14 +31,14 @@ the disk is already too full.`,
       'Upgrade even if the store loses its quorum while this host restarts, or if the disk is so full that pods are evicted',
     ),
   },
-  run: async ({ flags, args, out }) => {
-    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
-    requireRoot('wherry upgrade');
+  needs: ['host', 'root'],
+  onNamedCluster: (name) => ['up', '--name', name],
+  checkArguments: noArguments,
+  run: async ({ flags, out }) => {
     const paths = clusterPaths(flags.home || undefined);
     const host = requireHost(paths);
     await lockAndRepair(paths);
-    if (setupOf(host).command === 'init')
-      return out(await withPlainErrors(() => upgradeHost({ paths, host, force: flags.force })));
+    if (setupOf(host).command === 'init') return out(await upgradeHost({ paths, host, force: flags.force }));
     const before = await versionOfUp(paths);
     await up({ home: flags.home || undefined, demo: false, controlPlanes: undefined, renew: true });
     out(`\n${formatVersionChange(before, describeBuild(await buildInfo()))}\n`);

@@ -1,11 +1,13 @@
+import { join } from 'node:path';
 import type { RestClient } from '@wherry/client';
+import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
 import {
   CliError,
   type CommandSpec,
-  defineCommand,
   duration,
   type Invocation,
   list,
+  type Session,
   string,
   UsageError,
 } from '@wherry/command-line';
@@ -24,18 +26,19 @@ import { setupOf } from '../../config/setup.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { requireHost } from '../../host/host.ts';
 import { adminName, mastersGroup, readAdminGroup } from '../../host/kubeconfigs/admin-files.ts';
-import { requireApi, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
+import { withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { readCaCertificate } from '../../life-cycle/steps/start-control-plane.ts';
-import { adminClient, adminServers } from '../admin-client.ts';
-import { homeFlag, requireArguments } from '../flags.ts';
+import { homeFlag, requireArguments, noArguments } from '../flags.ts';
+import { isAboutThisHost } from '../needs/check-needs.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 import { printTable } from '../output.ts';
 
 const yearMs = 365 * 86_400_000;
 const minTtlMs = 600_000;
 
-const addCommand = defineCommand({
+const addCommand = defineClusterCommand({
   name: 'add',
   summary: 'Give a person a role, and print a kubeconfig for them',
   usage: 'NAME --role ROLE [flags]',
@@ -49,22 +52,27 @@ wherry user add ada --role edit --namespaces shop,blog --ttl 720h > ada.kubeconf
     ttl: duration('Lifetime of the kubeconfig, from 10m to 8760h', yearMs),
     endpoint: string('HOST:PORT at which the person reaches the API (default: that of the administrator)'),
   },
-  run: async (invocation) => {
-    const { flags, out, err, session } = invocation;
-    const name = requireName(invocation);
-    if (name === adminName) throw new UsageError(`${adminName} is the user of admin.kubeconfig; choose another name`);
+  needs: ['admin-api'],
+  checkArguments: (invocation) => {
+    const { flags, changed } = invocation;
+    if (requireName(invocation) === adminName)
+      throw new UsageError(`${adminName} is the user of admin.kubeconfig; choose another name`);
     if (flags.role === '')
       throw new UsageError('--role is required: view, edit, admin, cluster-admin or another ClusterRole');
     if (flags.ttl < minTtlMs || flags.ttl > yearMs) throw new UsageError('--ttl must be from 10m to 8760h');
-    // Neither -n nor an empty variable of a script may lead to a role in the whole cluster.
-    const given = [...new Set([...flags.namespaces, session.flags.namespace ?? ''])].filter((one) => one !== '');
-    if (given.length === 0 && invocation.changed('namespaces')) throw new UsageError('--namespaces is empty');
+    if (changed('namespaces') && namespacesOf(invocation).length === 0) throw new UsageError('--namespaces is empty');
+    if (flags.endpoint !== '' && parseEndpoint(flags.endpoint) === undefined)
+      throw new UsageError('--endpoint must be HOST:PORT');
+  },
+  run: async (invocation) => {
+    const { flags, out, err } = invocation;
+    const name = requireName(invocation);
+    const given = namespacesOf(invocation);
     const endpoint = flags.endpoint === '' ? undefined : parseEndpoint(flags.endpoint);
-    if (flags.endpoint !== '' && endpoint === undefined) throw new UsageError('--endpoint must be HOST:PORT');
-
-    await using client = await adminClient(invocation, flags.home);
-    await requireApi(client);
-    const servers = endpoint ? [httpsUrl(endpoint.host, endpoint.port)] : await adminServers(invocation, flags.home);
+    const client = await invocation.session.client();
+    const servers = endpoint
+      ? [httpsUrl(endpoint.host, endpoint.port)]
+      : await adminServers(invocation.session, clusterPaths(flags.home || undefined));
     const { kubeconfig, expires } = await addUser(client, {
       name,
       role: flags.role,
@@ -79,16 +87,16 @@ wherry user add ada --role edit --namespaces shop,blog --ttl 720h > ada.kubeconf
   },
 });
 
-const listCommand = defineCommand({
+const listCommand = defineClusterCommand({
   name: 'list',
   summary: 'List the users, with their roles and lifetimes',
   usage: '[flags]',
   flags: homeFlag,
+  needs: ['admin-api'],
+  checkArguments: noArguments,
   run: async (invocation) => {
-    const { flags, out, io } = invocation;
-    requireArguments(invocation, []);
-    await using client = await adminClient(invocation, flags.home);
-    await requireApi(client);
+    const { out, io } = invocation;
+    const client = await invocation.session.client();
     const caPem = await readClusterAuthorities(client);
     const rows = (await listUsers(client)).map((user) => {
       const { name, role, expires = '<renewed>' } = user;
@@ -106,18 +114,23 @@ const listCommand = defineCommand({
   },
 });
 
-const removeCommand = defineCommand({
+const removeCommand = defineClusterCommand({
   name: 'remove',
   summary: 'Revoke the kubeconfig of a user',
   usage: 'NAME [flags]',
   description: `Revoke the kubeconfig of a user. The API refuses it at once and ends its watches and shells. It stays refused if the
 name is given out again. For ${adminName}, all copies of admin.kubeconfig end, and the control planes write new ones.`,
   flags: homeFlag,
+  needs: (invocation) => {
+    // Only root can put the new kubeconfig of the administrator in the place of the revoked one.
+    const replacesOwnFile = invocation.args[0] === adminName && isAboutThisHost(invocation);
+    return replacesOwnFile ? ['host-files', 'admin-api'] : ['admin-api'];
+  },
+  checkArguments: (invocation) => void requireName(invocation),
   run: async (invocation) => {
     const { flags, out } = invocation;
     const name = requireName(invocation);
-    await using client = await adminClient(invocation, flags.home);
-    await requireApi(client);
+    const client = await invocation.session.client();
     if (name === adminName) return out(await replaceAdmin(client, clusterPaths(flags.home || undefined)));
     if ((await findGroup(client, name)) === undefined)
       throw new CliError(`there is no user ${name}; "wherry user list" shows the users`);
@@ -133,6 +146,17 @@ export const userCommand: CommandSpec = {
   flags: {},
   subcommands: [addCommand, listCommand, removeCommand],
 };
+
+/** Neither -n nor an empty variable of a script may lead to a role in the whole cluster. */
+function namespacesOf({ flags, session }: { flags: { namespaces: readonly string[] }; session: Session }): string[] {
+  return [...new Set([...flags.namespaces, session.flags.namespace ?? ''])].filter((one) => one !== '');
+}
+
+/** Returns the URLs at which people reach the cluster. Wherry's own kubeconfig may have only the local apiserver. */
+async function adminServers(session: Session, { config, adminKubeconfig }: ClusterPaths): Promise<readonly string[]> {
+  const isOwn = session.flags.kubeconfig === join(config, 'super-admin.kubeconfig');
+  return (isOwn ? loadHostKubeconfig({ path: adminKubeconfig }) : (await session.settings()).config).servers;
+}
 
 function requireName(invocation: Invocation): string {
   const [name] = requireArguments(invocation, ['user name']);

@@ -5,8 +5,8 @@ import {
   array,
   bool,
   CliError,
-  defineCommand,
   duration,
+  isBug,
   SilentExit,
   string,
   UsageError,
@@ -18,6 +18,7 @@ import { readInventory } from '@wherry/rehearsal/migration/read-inventory';
 import { runRehearsal, type ProgramResult } from '@wherry/rehearsal/program';
 import { manifestWithoutValues, readSource } from '@wherry/rehearsal/read-source';
 import type { Change } from '@wherry/rehearsal/request';
+import { defineClusterCommand } from '../needs/define.ts';
 import { describeAccess } from '../launch/describe-access.ts';
 import { openBrowser, startDashboard } from '../launch/start-dashboard.ts';
 import { exitCodeOf, migrationExitCodes, thresholds, type Threshold } from './exit-code.ts';
@@ -41,7 +42,7 @@ const flags = {
   'no-browser': bool('With --keep: print the address of the dashboard, and do not open it in a browser'),
 };
 
-export const rehearseCommand: CommandSpec = defineCommand({
+export const rehearseCommand: CommandSpec = defineClusterCommand({
   name: 'rehearse',
   summary: 'Show what a lost node, a drain or a manifest would do, on a simulated copy of the cluster',
   usage: '[lose NODE... | drain NODE | apply -f FILE | migration] [flags]',
@@ -70,16 +71,19 @@ helm template shop ./chart -n shop | wherry rehearse apply -n shop -f - -o json
 # Check a k3s cluster before moving it to Wherry
 wherry rehearse migration --kubeconfig /etc/rancher/k3s/k3s.yaml`,
   flags,
-  run: async (invocation) => {
-    const { args, flags: given, session } = invocation;
-    const threshold = thresholds.find((one) => one === given['fail-on']);
-    if (threshold === undefined) throw new UsageError(`--fail-on must be one of ${thresholds.join(', ')}`);
+  needs: ['api'],
+  checkArguments: ({ flags: given, session }) => {
+    if (!thresholds.some((one) => one === given['fail-on']))
+      throw new UsageError(`--fail-on must be one of ${thresholds.join(', ')}`);
     if (!['', 'json'].includes(given.output)) throw new UsageError('--output must be json');
     if (given.timeout <= 0 || given.timeout > maxTimeoutMs)
       throw new UsageError('--timeout must be above 0, and at most 24h');
     if ((session.flags.v ?? 0) >= 8)
       throw new UsageError('-v must be below 8, because the bodies of responses can contain secrets');
-    await (args[0] === 'migration' ? rehearseMigration(invocation) : rehearseChange(invocation, threshold));
+  },
+  run: async (invocation) => {
+    if (invocation.args[0] === 'migration') await rehearseMigration(invocation);
+    else await rehearseChange(invocation, invocation.flags['fail-on'] as Threshold);
   },
 });
 
@@ -125,7 +129,7 @@ async function exitWith(interrupt: AbortSignal, rehearse: (signal: AbortSignal) 
     if (code !== 0) throw new SilentExit(code);
   } catch (error) {
     if (interrupt.aborted) return;
-    throw error instanceof SilentExit ? error : new CliError(plainText((error as Error).message));
+    throw error instanceof SilentExit || isBug(error) ? error : new CliError(plainText((error as Error).message));
   } finally {
     stop.abort();
   }

@@ -1,21 +1,23 @@
-import { alignColumns, type CommandSpec, defineCommand, tableLayout, UsageError } from '@wherry/command-line';
+import { typedCommandAsRoot } from '@wherry/bundle/typed-command';
+import { alignColumns, type CommandSpec, tableLayout } from '@wherry/command-line';
 import { contextOfCluster } from '../../host/kubeconfigs/kubeconfigs.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import { type ClusterRecord, listClusters } from '../../life-cycle/named-clusters/cluster-record.ts';
 import { NamedCluster } from '../../life-cycle/named-clusters/named-cluster.ts';
 import { countControlPlanes } from '../../life-cycle/named-clusters/plan.ts';
+import { noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
-const listCommand = defineCommand({
+const listCommand = defineClusterCommand({
   name: 'list',
   summary: 'List the named clusters of this machine',
   usage: '',
   flags: {},
-  run: async ({ args, path, out, err }) => {
-    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
-    requireRoot(path);
+  needs: ['root'],
+  checkArguments: noArguments,
+  run: async ({ out, err }) => {
     const rows = await Promise.all(listClusters().map(rowOf));
     const header = 'NAME\tRUNNING\tCONTROL-PLANES\tCONTEXT\tSERVER\tPODS\tSERVICES\n';
-    if (rows.length === 0) err('No named clusters found. "wherry up --name NAME" creates one.\n');
+    if (rows.length === 0) err(`No named clusters found. "${typedCommandAsRoot()} up --name NAME" creates one.\n`);
     else out(alignColumns(header + rows.join(''), tableLayout));
   },
 });

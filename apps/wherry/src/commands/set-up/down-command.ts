@@ -1,8 +1,10 @@
-import { bool, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
-import { withPlainErrors } from '../../checks/host-checks.ts';
+import { bool, type CommandSpec, string, UsageError } from '@wherry/command-line';
 import { down, previewDown } from '../../life-cycle/remove/tear-down.ts';
+import { rejectOtherTarget } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
+import { noteOnNamedClusters } from '../needs/refusals.ts';
 
-export const downCommand: CommandSpec = defineCommand({
+export const downCommand: CommandSpec = defineClusterCommand({
   name: 'down',
   summary: 'Stop and remove the cluster that "wherry up" started',
   usage: '[flags]',
@@ -22,19 +24,26 @@ With --name, only the cluster of this name is removed. Without it, all named clu
     'delete-volumes': bool('Delete the data of PersistentVolumes as well'),
     'dry-run': bool('Only print what would be deleted and kept'),
   },
-  run: async ({ flags, args, changed, out }) => {
-    // `wherry down dev` must not remove the cluster without a name.
-    if (args.length > 0)
-      throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}; to remove a named cluster, use --name`);
+  needs: ['root'],
+  checkArguments: (invocation) => {
+    const { flags, changed } = invocation;
+    rejectOtherTarget(invocation, 'to remove a named cluster, use --name');
+    if (flags['keep-data'] && flags['delete-volumes'])
+      throw new UsageError('--keep-data and --delete-volumes cannot be used together');
+    if (changed('name') && flags.home !== '') throw new UsageError('--home and --name cannot be used together');
+  },
+  run: async (invocation) => {
+    const { flags, argv, changed, out } = invocation;
     const { 'keep-data': keepData, 'delete-volumes': deleteVolumes } = flags;
-    if (keepData && deleteVolumes) throw new UsageError('--keep-data and --delete-volumes cannot be used together');
     if (!changed('name')) {
       const options = { home: flags.home || undefined, keepData, deleteVolumes };
-      return flags['dry-run'] ? out(previewDown(options)) : down(options);
+      const note = noteOnNamedClusters(flags.home, (name) => [...argv, '--name', name]);
+      if (flags['dry-run']) out(previewDown(options));
+      else await down(options);
+      return out(note);
     }
-    if (flags.home !== '') throw new UsageError('--home and --name cannot be used together');
     const { downNamed, previewDownNamed } = await import('../../life-cycle/named-clusters/down-named.ts');
     const run = flags['dry-run'] ? previewDownNamed : downNamed;
-    out(await withPlainErrors(async () => run({ name: flags.name, keepData, deleteVolumes })));
+    out(await run({ name: flags.name, keepData, deleteVolumes }));
   },
 });

@@ -1,17 +1,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { keyOf } from '@wherry/client';
-import {
-  bool,
-  type CommandSpec,
-  defineCommand,
-  duration,
-  type Invocation,
-  readInput,
-  string,
-  UsageError,
-} from '@wherry/command-line';
-import { withPlainErrors } from '../../checks/host-checks.ts';
+import { bool, type CommandSpec, duration, type Invocation, readInput, string, UsageError } from '@wherry/command-line';
 import { Progress } from '../../host/progress.ts';
 import { applyPlan, preparePlan } from '../../life-cycle/remote-hosts/apply.ts';
 import { changedNames } from '../../life-cycle/remote-hosts/host-settings.ts';
@@ -21,7 +11,8 @@ import { prepareReboot, type Reboot } from '../../life-cycle/remote-hosts/reboot
 import { rebootHosts } from '../../life-cycle/remote-hosts/reboot/reboot-hosts.ts';
 import { prepareRemoval, removalWarnings, removeHost } from '../../life-cycle/remote-hosts/remove-host.ts';
 import type { SshAccess } from '../../life-cycle/remote-hosts/ssh.ts';
-import { requireArguments } from '../flags.ts';
+import { requireArguments, noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 import { confirm, printableLine, printTable } from '../output.ts';
 import { sudoPasswordFrom } from './sudo-password.ts';
 
@@ -35,7 +26,7 @@ const sharedFlags = {
   'drain-timeout': duration('Time limit for draining one node', 300_000),
 };
 
-const applyCommand = defineCommand({
+const applyCommand = defineClusterCommand({
   name: 'apply',
   summary: 'Create, extend or upgrade the cluster that a file describes',
   usage: '-f FILE [flags]',
@@ -61,25 +52,24 @@ wherry hosts apply -f hosts.yaml --drain`,
     'install-missing': bool('Install missing programs and the container runtime on new hosts, from their distribution'),
     'update-settings': bool("Apply the hosts' settings and registries in the file also to hosts that have joined"),
   },
+  needs: [],
+  checkArguments: noArguments,
   run: async (invocation) => {
-    requireArguments(invocation, []);
     const { flags, out, err } = invocation;
     if (invocation.changed('drain-timeout') && !flags.drain) throw new UsageError('--drain-timeout requires --drain');
-    await withPlainErrors(async () => {
-      const { file, access } = await readSharedFlags(invocation);
-      const plan = await preparePlan(file, access, {
-        drainTimeoutMs: flags.drain ? flags['drain-timeout'] : undefined,
-        installMissing: flags['install-missing'],
-        updateSettings: flags['update-settings'],
-      });
-      printPlan(plan, out);
-      for (const warning of plan.warnings) err(`Warning: ${printableLine(warning)}\n`);
-      if (!flags['dry-run']) out(await applyPlan(file, plan));
+    const { file, access } = await readSharedFlags(invocation);
+    const plan = await preparePlan(file, access, {
+      drainTimeoutMs: flags.drain ? flags['drain-timeout'] : undefined,
+      installMissing: flags['install-missing'],
+      updateSettings: flags['update-settings'],
     });
+    printPlan(plan, out);
+    for (const warning of plan.warnings) err(`Warning: ${printableLine(warning)}\n`);
+    if (!flags['dry-run']) out(await applyPlan(file, plan));
   },
 });
 
-const rebootCommand = defineCommand({
+const rebootCommand = defineClusterCommand({
   name: 'reboot',
   summary: 'Drain and reboot the hosts of a cluster, one at a time',
   usage: '[NAME...] -f FILE [flags]',
@@ -104,21 +94,20 @@ wherry hosts reboot -f hosts.yaml --if-required`,
     ),
     'return-timeout': duration('Time limit for one host to shut down, boot and have a ready node', 900_000),
   },
+  needs: [],
   run: async (invocation) => {
     const { args, flags, out, err } = invocation;
     checkTimeout('--return-timeout', flags['return-timeout']);
     const limits = { drainTimeoutMs: flags['drain-timeout'], returnTimeoutMs: flags['return-timeout'] };
-    await withPlainErrors(async () => {
-      const { file, access } = await readSharedFlags(invocation);
-      const reboot = await prepareReboot(file, access, { names: args, ifRequired: flags['if-required'] });
-      printRebootPlan(reboot, out);
-      for (const warning of reboot.warnings) err(`Warning: ${printableLine(warning)}\n`);
-      if (!flags['dry-run']) out(await rebootHosts(reboot, limits));
-    });
+    const { file, access } = await readSharedFlags(invocation);
+    const reboot = await prepareReboot(file, access, { names: args, ifRequired: flags['if-required'] });
+    printRebootPlan(reboot, out);
+    for (const warning of reboot.warnings) err(`Warning: ${printableLine(warning)}\n`);
+    if (!flags['dry-run']) out(await rebootHosts(reboot, limits));
   },
 });
 
-const removeCommand = defineCommand({
+const removeCommand = defineClusterCommand({
   name: 'remove',
   summary: 'Drain a host, reset it, and remove it from its cluster',
   usage: 'NAME -f FILE [flags]',
@@ -136,21 +125,20 @@ wherry hosts remove host3 -f hosts.yaml`,
     'abandon-volumes': bool('Remove the host even if it has the only copy of PersistentVolumes'),
     yes: bool('Do not ask for confirmation', false, { short: 'y' }),
   },
+  needs: [],
   run: async (invocation) => {
     const [name] = requireArguments(invocation, ['NAME']);
     if (name === '') throw new UsageError('NAME is empty');
     const { flags, io, out, err } = invocation;
     const options = { abandonVolumes: flags['abandon-volumes'], drainTimeoutMs: flags['drain-timeout'] };
-    await withPlainErrors(async () => {
-      const { file, access } = await readSharedFlags(invocation);
-      const removal = await prepareRemoval(file, access, name, options);
-      const node = printableLine(removal.facts.nodeName);
-      for (const warning of removalWarnings(removal)) err(`Warning: ${printableLine(warning)}\n`);
-      if (flags['dry-run']) return out(`${node} can be removed.\n`);
-      const question = `This removes ${node} and its pods from the cluster. Continue?`;
-      if (!flags.yes) await confirm(io, 'removal', question, 'use --yes to remove the host');
-      out(await removeHost(file, removal, options));
-    });
+    const { file, access } = await readSharedFlags(invocation);
+    const removal = await prepareRemoval(file, access, name, options);
+    const node = printableLine(removal.facts.nodeName);
+    for (const warning of removalWarnings(removal)) err(`Warning: ${printableLine(warning)}\n`);
+    if (flags['dry-run']) return out(`${node} can be removed.\n`);
+    const question = `This removes ${node} and its pods from the cluster. Continue?`;
+    if (!flags.yes) await confirm(io, 'removal', question, 'use --yes to remove the host');
+    out(await removeHost(file, removal, options));
   },
 });
 

@@ -1,21 +1,10 @@
 import { hostname } from 'node:os';
-import {
-  bool,
-  type CommandSpec,
-  defineCommand,
-  duration,
-  int,
-  type Invocation,
-  list,
-  string,
-  UsageError,
-} from '@wherry/command-line';
-import { withPlainErrors, failOnProblems } from '../../checks/host-checks.ts';
+import { bool, type CommandSpec, duration, int, type Invocation, list, string } from '@wherry/command-line';
+import { failOnProblems } from '../../checks/host-checks.ts';
 import { networkFlagProblems } from '../../config/network-flags.ts';
 import { defaultRuntime } from '../../host/choose-runtime.ts';
 import { readConfigurationFile } from '../../host/host-defaults.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import { alreadyJoinedMessage } from '../../life-cycle/create/already-joined.ts';
 import { initOptions, initProblems } from '../../life-cycle/create/init-options.ts';
 import { init } from '../../life-cycle/create/init.ts';
@@ -27,7 +16,9 @@ import {
   runtimeFlags,
   networkFlags,
   readNetworkFlags,
+  noArguments,
 } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
 const initFlags = {
   'control-plane-endpoint': string(
@@ -66,7 +57,7 @@ const initFlags = {
   home: string('Directory for all files of this cluster, instead of /var/lib, /etc, /run and /var/log'),
 };
 
-export const initCommand: CommandSpec = defineCommand({
+export const initCommand: CommandSpec = defineClusterCommand({
   name: 'init',
   summary: 'Create a cluster, with this host as its first control plane',
   usage: '[flags]',
@@ -86,9 +77,9 @@ wherry init --control-plane-endpoint=192.168.1.50 --announce-endpoint --upload-c
 # Create a cluster with IPv4 and IPv6, and with nftables
 wherry init --pod-network-cidr=10.244.0.0/16,fd00:10:244::/56 --service-cidr=10.96.0.0/16,fd00:10:96::/112 --proxy-mode=nftables`,
   flags: initFlags,
-  run: async ({ flags, args, changed, out }) => {
-    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
-    requireRoot('wherry init');
+  needs: ['root'],
+  checkArguments: noArguments,
+  run: async ({ flags, changed, out }) => {
     const paths = clusterPaths(flags.home || undefined);
     const options = await readInitOptions({ flags, changed }, paths);
     const skipped =
@@ -99,7 +90,7 @@ wherry init --pod-network-cidr=10.244.0.0/16,fd00:10:244::/56 --service-cidr=10.
       ignorePreflightErrors: flags['ignore-preflight-errors'],
       installMissing: flags['install-missing'],
     };
-    out(await withPlainErrors(() => init({ ...options, ...more, paths, liveRestore: flags['docker-live-restore'] })));
+    out(await init({ ...options, ...more, paths, liveRestore: flags['docker-live-restore'] }));
   },
 });
 

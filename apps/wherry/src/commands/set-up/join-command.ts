@@ -1,19 +1,19 @@
 import { hostname } from 'node:os';
-import { bool, type CommandSpec, defineCommand, list, string, UsageError } from '@wherry/command-line';
-import { withPlainErrors, failOnProblems } from '../../checks/host-checks.ts';
+import { bool, type CommandSpec, list, string, UsageError } from '@wherry/command-line';
+import { failOnProblems } from '../../checks/host-checks.ts';
 import { defaultRuntime, runtimeChangeProblems } from '../../host/choose-runtime.ts';
 import { readConfigurationFile } from '../../host/host-defaults.ts';
 import { readJoinedHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import { alreadyJoinedMessage } from '../../life-cycle/create/already-joined.ts';
 import { joinOptions, joinProblems } from '../../life-cycle/create/join-options.ts';
 import { join } from '../../life-cycle/create/join.ts';
 import { recoverWorkerRecord } from '../../life-cycle/create/lost-records.ts';
 import { rejoin } from '../../life-cycle/create/rejoin.ts';
 import { givenRuntime, installMissingFlag, skipIfJoinedFlag, liveRestoreFlag, runtimeFlags } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
-export const joinCommand: CommandSpec = defineCommand({
+export const joinCommand: CommandSpec = defineClusterCommand({
   name: 'join',
   summary: 'Join this host to a cluster, as a worker or as a control plane',
   usage: 'HOST:PORT [flags]',
@@ -61,9 +61,11 @@ wherry join 192.0.2.20:6443`,
     config: string('YAML file with a JoinConfiguration; flags take precedence over the file'),
     home: string('Directory for all files of this cluster, instead of /var/lib, /etc, /run and /var/log'),
   },
-  run: async ({ flags, args, changed, out }) => {
+  needs: ['root'],
+  checkArguments: ({ args }) => {
     if (args.length > 1) throw new UsageError(`unexpected argument ${JSON.stringify(args[1])}`);
-    requireRoot('wherry join');
+  },
+  run: async ({ flags, args, changed, out }) => {
     const given = (name: keyof typeof flags): string | undefined =>
       changed(name) ? (flags[name] as string) : undefined;
     const nodeIp = given('node-ip') ?? given('apiserver-advertise-address');
@@ -98,10 +100,6 @@ wherry join 192.0.2.20:6443`,
       liveRestore: flags['docker-live-restore'],
     };
     const options = { ...parsed, ...more, paths };
-    out(
-      await withPlainErrors(() =>
-        member !== undefined && options.role === 'worker' ? rejoin(options) : join(options),
-      ),
-    );
+    out(await (member !== undefined && options.role === 'worker' ? rejoin(options) : join(options)));
   },
 });

@@ -1,19 +1,18 @@
 import { spawnSync } from 'node:child_process';
 import { constants } from 'node:os';
+import { typedCommandAsRoot, typedCommandVariable } from '@wherry/bundle/typed-command';
 import {
   alignColumns,
   bool,
   CliError,
   type CommandSpec,
-  defineCommand,
   SilentExit,
   tableLayout,
   UsageError,
 } from '@wherry/command-line';
-import { failOnProblems, withPlainErrors } from '../../checks/host-checks.ts';
+import { failOnProblems } from '../../checks/host-checks.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { wherryCommandLine } from '../../host/processes/processes.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import {
   addNode,
   previewNodeRemoval,
@@ -32,24 +31,26 @@ import {
 import { nodeEnvironment } from '../../life-cycle/named-clusters/local-node.ts';
 import { lockCluster, NamedCluster } from '../../life-cycle/named-clusters/named-cluster.ts';
 import { nameProblems } from '../../life-cycle/named-clusters/plan.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
 type Change = (cluster: NamedCluster, node: NodeRecord) => Promise<string>;
 
-const addCommand = defineCommand({
+const addCommand = defineClusterCommand({
   name: 'add',
   summary: 'Add a node to a cluster',
   usage: 'CLUSTER [flags]',
   flags: { 'control-plane': bool('Add a control plane instead of a worker') },
-  run: async ({ args, flags, path, out }) => {
+  needs: ['named-cluster', 'root'],
+  checkArguments: ({ args }) => void onlyArgument(args, 'CLUSTER'),
+  run: async ({ args, flags, out }) => {
     const name = onlyArgument(args, 'CLUSTER');
-    requireRoot(path);
     failOnProblems(nameProblems(name));
     using _lock = await lockCluster(name);
-    out(await withPlainErrors(() => addNode(openCluster(name), flags['control-plane'] ? 'control-plane' : 'worker')));
+    out(await addNode(openCluster(name), flags['control-plane'] ? 'control-plane' : 'worker'));
   },
 });
 
-const removeCommand = defineCommand({
+const removeCommand = defineClusterCommand({
   name: 'remove',
   summary: 'Drain a node, and remove it from its cluster and from this machine',
   usage: 'NODE [flags]',
@@ -60,19 +61,21 @@ A node that is stopped or disconnected is not drained. The data of PersistentVol
     'delete-volumes': bool('Delete the data of PersistentVolumes as well'),
     'dry-run': bool('Only print what would be deleted and kept'),
   },
-  run: async ({ args, flags, path, out }) => {
+  needs: ['named-cluster', 'root'],
+  checkArguments: ({ args }) => void onlyArgument(args, 'NODE'),
+  run: async ({ args, flags, out }) => {
     const remove = flags['dry-run'] ? previewNodeRemoval : removeNode;
-    out(await changeNode(path, args, (cluster, node) => remove(cluster, node, flags['delete-volumes'])));
+    out(await changeNode(args, (cluster, node) => remove(cluster, node, flags['delete-volumes'])));
   },
 });
 
-const listCommand = defineCommand({
+const listCommand = defineClusterCommand({
   name: 'list',
   summary: 'List the nodes of all named clusters, or of one',
   usage: '[CLUSTER]',
   flags: {},
-  run: async ({ args, path, out }) => {
-    requireRoot(path);
+  needs: ['root'],
+  run: async ({ args, out }) => {
     const name = args.length === 0 ? undefined : onlyArgument(args, 'CLUSTER');
     failOnProblems(name === undefined ? [] : nameProblems(name));
     const rows = ['NAME\tROLE\tSTATE\tADDRESS\n'];
@@ -86,7 +89,7 @@ const listCommand = defineCommand({
   },
 });
 
-const execCommand = defineCommand({
+const execCommand = defineClusterCommand({
   name: 'exec',
   summary: 'Run a command on a node',
   usage: 'NODE -- COMMAND [args...]',
@@ -96,16 +99,21 @@ wherry node exec dev-2 -- docker ps
 # Change a flag of the apiserver
 wherry node exec dev-1 -- wherry settings set apiserver.v=4`,
   flags: {},
-  run: async ({ args, argsBeforeDash, path }) => {
-    const [name = '', program, ...rest] = args;
-    if (argsBeforeDash !== 1 || program === undefined) throw new UsageError('expected NODE -- COMMAND [args...]');
-    requireRoot(path);
+  needs: ['named-cluster', 'root'],
+  checkArguments: ({ args, argsBeforeDash }) => {
+    if (argsBeforeDash !== 1 || args.length < 2) throw new UsageError('expected NODE -- COMMAND [args...]');
+  },
+  run: async ({ args }) => {
+    const [name = '', program = '', ...rest] = args;
     const [cluster, record] = findNode(name);
     const { host } = requireRunning(cluster.node(record));
     // This installation need not be on the PATH.
     const command = program === 'wherry' ? wherryCommandLine(clusterPaths(), ...rest) : [program, ...rest];
     const [first = '', ...others] = [...host.enter, ...command];
-    const { status, signal, error } = spawnSync(first, others, { stdio: 'inherit', env: nodeEnvironment() });
+    // The user types the hints of that command on this machine, where they must lead to the node again.
+    const typed = program === 'wherry' ? `${typedCommandAsRoot()} node exec ${name} -- wherry` : undefined;
+    const env = { ...nodeEnvironment(), [typedCommandVariable]: typed };
+    const { status, signal, error } = spawnSync(first, others, { stdio: 'inherit', env });
     if (error !== undefined) throw error;
     if (status !== 0) throw new SilentExit(status ?? 128 + constants.signals[signal!]);
   },
@@ -143,22 +151,23 @@ function simpleCommand(
   change: Change,
   { summary, details }: { summary: string; details?: string },
 ): CommandSpec {
-  return defineCommand({
+  return defineClusterCommand({
     name,
     summary,
     usage: 'NODE',
     ...(details === undefined ? {} : { description: `${summary}.\n\n${details}` }),
     flags: {},
-    run: async ({ args, path, out }) => out(await changeNode(path, args, change)),
+    needs: ['named-cluster', 'root'],
+    checkArguments: ({ args }) => void onlyArgument(args, 'NODE'),
+    run: async ({ args, out }) => out(await changeNode(args, change)),
   });
 }
 
-async function changeNode(command: string, args: readonly string[], change: Change): Promise<string> {
+async function changeNode(args: readonly string[], change: Change): Promise<string> {
   const name = onlyArgument(args, 'NODE');
-  requireRoot(command);
   using _lock = await lockCluster(findNode(name)[0].record.name);
   // The command that had the lock may have changed the cluster.
-  return await withPlainErrors(() => change(...findNode(name)));
+  return await change(...findNode(name));
 }
 
 function findNode(name: string): [NamedCluster, NodeRecord] {
@@ -167,7 +176,7 @@ function findNode(name: string): [NamedCluster, NodeRecord] {
   const node = record?.nodes.find(({ number }) => name === `${clusterName}-${number}`);
   if (record !== undefined && node !== undefined) return [new NamedCluster(record), node];
   throw new CliError(
-    `there is no node named ${JSON.stringify(name)} on this machine; "wherry node list" shows the nodes`,
+    `there is no node named ${JSON.stringify(name)} on this machine; "${typedCommandAsRoot()} node list" shows the nodes`,
   );
 }
 

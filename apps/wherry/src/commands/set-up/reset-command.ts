@@ -1,12 +1,12 @@
-import { bool, type CommandSpec, defineCommand, type Io, string } from '@wherry/command-line';
-import { withPlainErrors } from '../../checks/host-checks.ts';
+import { bool, type CommandSpec, type Io, string } from '@wherry/command-line';
 import { clusterPaths } from '../../host/paths.ts';
-import { requireRoot } from '../../host/requirements.ts';
 import { previewReset, reset } from '../../life-cycle/remove/reset.ts';
-import { givenRuntime, runtimeFlags } from '../flags.ts';
+import { givenRuntime, runtimeFlags, rejectOtherTarget } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
+import { noteOnNamedClusters } from '../needs/refusals.ts';
 import { confirm } from '../output.ts';
 
-export const resetCommand: CommandSpec = defineCommand({
+export const resetCommand: CommandSpec = defineClusterCommand({
   name: 'reset',
   summary: 'Remove this host from its cluster, and undo all changes that init or join made to it',
   usage: '[flags]',
@@ -29,8 +29,9 @@ The Node object stays in the cluster. Delete it with "kubectl delete node NAME".
     ...runtimeFlags,
     home: string('Directory of the cluster, if "init" or "join" was run with --home'),
   },
+  needs: ['root'],
+  checkArguments: (invocation) => rejectOtherTarget(invocation, 'the command resets the host on which it runs'),
   run: async ({ flags, io, out }) => {
-    requireRoot('wherry reset');
     const paths = clusterPaths(flags.home || undefined);
     const options = {
       paths,
@@ -38,9 +39,16 @@ The Node object stays in the cluster. Delete it with "kubectl delete node NAME".
       runtimeEndpoint: givenRuntime(flags),
       deleteVolumes: flags['delete-volumes'],
     };
-    if (flags['dry-run']) return out(await withPlainErrors(async () => previewReset(options)));
+    const note = noteOnNamedClusters(flags.home, (name) => [
+      'down',
+      '--name',
+      name,
+      ...(flags['dry-run'] ? ['--dry-run'] : []),
+    ]);
+    if (flags['dry-run']) return out(previewReset(options) + note);
     if (!flags.force && !flags.yes) await confirmReset(io, paths.home, options.deleteVolumes);
-    await withPlainErrors(() => reset(options));
+    await reset(options);
+    out(note);
   },
 });
 

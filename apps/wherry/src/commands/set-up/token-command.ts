@@ -3,7 +3,6 @@ import {
   bool,
   CliError,
   type CommandSpec,
-  defineCommand,
   duration,
   isStatusReason,
   list,
@@ -28,13 +27,12 @@ import {
   bootstrapTokenType,
   type BootstrapTokenDetails,
 } from '../../certs/bootstrap/token.ts';
-import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
-import { adminClient } from '../admin-client.ts';
 import { homeFlag } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
 const dayMs = 86_400_000;
 
-const createCommand = defineCommand({
+const createCommand = defineClusterCommand({
   name: 'create',
   summary: 'Create a bootstrap token on the server',
   usage: '[TOKEN] [flags]',
@@ -57,20 +55,21 @@ wherry token create --print-join-command --certificate-key=KEY`,
       'Key of the uploaded certificates; with --print-join-command, prints the command for joining as a control plane',
     ),
   },
-  run: async (invocation) => {
-    const { args, flags, changed, out } = invocation;
+  needs: ({ flags }) => [flags['print-join-command'] ? 'joinable-api' : 'admin-api'],
+  checkArguments: ({ args, flags }) => {
     if (args.length > 1) throw new UsageError(`accepts at most 1 arg(s), received ${args.length}`);
     const certificateKey = flags['certificate-key'] || undefined;
     if (certificateKey !== undefined && !flags['print-join-command'])
       throw new UsageError('--certificate-key can only be used with --print-join-command');
     if (certificateKey !== undefined) validateCertificateKey(certificateKey);
-    // An invalid token is rejected before any request is sent.
-    const requestedToken = args[0] ?? generateBootstrapToken();
-    parseBootstrapToken(requestedToken);
-    await using client = await adminClient(invocation, flags.home);
-    await requireApi(client);
+    if (args[0] !== undefined) parseBootstrapToken(args[0]);
+  },
+  run: async (invocation) => {
+    const { args, flags, changed, out } = invocation;
+    const certificateKey = flags['certificate-key'] || undefined;
+    const client = await invocation.session.client();
     const token = await createBootstrapToken(client, {
-      token: requestedToken,
+      token: args[0] ?? generateBootstrapToken(),
       ttlMs: flags.ttl,
       usages: changed('usages') ? flags.usages : ['signing', 'authentication'],
       groups: changed('groups') ? flags.groups : [defaultBootstrapTokenGroup],
@@ -80,18 +79,20 @@ wherry token create --print-join-command --certificate-key=KEY`,
   },
 });
 
-const listCommand = defineCommand({
+const listCommand = defineClusterCommand({
   name: 'list',
   summary: 'List the bootstrap tokens on the server',
   usage: '[flags]',
   flags: { ...homeFlag, output: string('Output format: text, json or yaml', 'text', { short: 'o' }) },
+  needs: ['admin-api'],
+  checkArguments: ({ flags: { output } }) => {
+    if (!['text', 'json', 'yaml'].includes(output))
+      throw new UsageError(`invalid output format: ${JSON.stringify(output)}; allowed formats are: text, json, yaml`);
+  },
   run: async (invocation) => {
     const { flags, out, err, io } = invocation;
     const { output } = flags;
-    if (!['text', 'json', 'yaml'].includes(output))
-      throw new UsageError(`invalid output format: ${JSON.stringify(output)}; allowed formats are: text, json, yaml`);
-    await using client = await adminClient(invocation, flags.home);
-    await requireApi(client);
+    const client = await invocation.session.client();
     const fieldSelector = `type=${bootstrapTokenType}`;
     const { items } = await client.resource(secrets).list({ namespace: bootstrapTokenNamespace, fieldSelector });
     const tokens = items.flatMap((secret) => {
@@ -107,32 +108,19 @@ const listCommand = defineCommand({
   },
 });
 
-const deleteCommand = defineCommand({
+const deleteCommand = defineClusterCommand({
   name: 'delete',
   summary: 'Delete bootstrap tokens on the server',
   usage: 'TOKEN ... [flags]',
   description:
     'Delete bootstrap tokens. Each TOKEN is a complete token, or only its ID, which is the part before the dot.',
   flags: homeFlag,
+  needs: ['admin-api'],
+  checkArguments: ({ args }) => void tokenIdsOf(args),
   run: async (invocation) => {
-    const { args, flags, out } = invocation;
-    const idPattern = bootstrapTokenIdPattern.source;
-    const pattern = bootstrapTokenPattern.source;
-    if (args.length === 0)
-      throw new UsageError(
-        `missing argument; 'token delete' is missing token of form ${JSON.stringify(idPattern)} or ${JSON.stringify(pattern)}`,
-      );
-    const ids = args.map((text) => {
-      const id = bootstrapTokenIdPattern.test(text) ? text : bootstrapTokenPattern.exec(text)?.[1];
-      if (id === undefined)
-        throw new CliError(
-          `given token didn't match pattern ${JSON.stringify(idPattern)} or ${JSON.stringify(pattern)}`,
-        );
-      return id;
-    });
-    await using client = await adminClient(invocation, flags.home);
-    await requireApi(client);
-    for (const id of ids) {
+    const { args, out } = invocation;
+    const client = await invocation.session.client();
+    for (const id of tokenIdsOf(args)) {
       try {
         await client.resource(secrets).delete(bootstrapTokenSecretName(id), { namespace: bootstrapTokenNamespace });
       } catch (error) {
@@ -144,11 +132,27 @@ const deleteCommand = defineCommand({
   },
 });
 
-const generateCommand = defineCommand({
+function tokenIdsOf(args: readonly string[]): string[] {
+  const idPattern = bootstrapTokenIdPattern.source;
+  const pattern = bootstrapTokenPattern.source;
+  if (args.length === 0)
+    throw new UsageError(
+      `missing argument; 'token delete' is missing token of form ${JSON.stringify(idPattern)} or ${JSON.stringify(pattern)}`,
+    );
+  return args.map((text) => {
+    const id = bootstrapTokenIdPattern.test(text) ? text : bootstrapTokenPattern.exec(text)?.[1];
+    if (id === undefined)
+      throw new CliError(`given token didn't match pattern ${JSON.stringify(idPattern)} or ${JSON.stringify(pattern)}`);
+    return id;
+  });
+}
+
+const generateCommand = defineClusterCommand({
   name: 'generate',
   summary: 'Generate and print a random bootstrap token, without creating it on the server',
   usage: '',
   flags: {},
+  needs: [],
   run: async ({ out }) => {
     out(`${generateBootstrapToken()}\n`);
     return Promise.resolve();

@@ -1,11 +1,11 @@
-import { bool, type CommandSpec, defineCommand, int, string, UsageError } from '@wherry/command-line';
-import { withPlainErrors } from '../../checks/host-checks.ts';
+import { bool, type CommandSpec, int, string, UsageError } from '@wherry/command-line';
 import { defaultDockerEndpoint } from '../../host/paths.ts';
 import { readUpConfiguration } from '../../life-cycle/create/read-up-configuration.ts';
 import { up } from '../../life-cycle/create/up.ts';
-import { givenRuntime, runtimeFlags, networkFlags, readNetworkFlags } from '../flags.ts';
+import { givenRuntime, runtimeFlags, networkFlags, readNetworkFlags, rejectOtherTarget } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
-export const upCommand: CommandSpec = defineCommand({
+export const upCommand: CommandSpec = defineClusterCommand({
   name: 'up',
   summary: 'Start a cluster on this host',
   usage: '[flags]',
@@ -47,6 +47,19 @@ wherry up --name large --nodes 5 --control-planes 3`,
       'YAML file with a ClusterConfiguration and an InitConfiguration, for ranges, flags of the daemons and backups (default: the settings of the last run)',
     ),
   },
+  needs: ['root'],
+  checkArguments: (invocation) => {
+    const { flags, changed } = invocation;
+    rejectOtherTarget(invocation, 'for a named cluster, use --name');
+    if (!changed('name')) {
+      if (changed('registry-port')) throw new UsageError('--registry-port can only be used with --name');
+      if (changed('nodes')) throw new UsageError('--nodes can only be used with --name');
+      return;
+    }
+    if (flags.home !== '') throw new UsageError('--home and --name cannot be used together');
+    if ((givenRuntime(flags) ?? defaultDockerEndpoint) !== defaultDockerEndpoint)
+      throw new UsageError('with --name, --container-runtime can only be docker: each node has its own Docker engine');
+  },
   run: async ({ flags, changed, out }) => {
     const options = {
       settings: flags.config === '' ? undefined : readUpConfiguration(flags.config),
@@ -56,15 +69,9 @@ wherry up --name large --nodes 5 --control-planes 3`,
     const runtimeEndpoint = givenRuntime(flags);
     const nodes = changed('nodes') ? flags.nodes : undefined;
     const registryPort = changed('registry-port') ? flags['registry-port'] : undefined;
-    if (!changed('name')) {
-      if (registryPort !== undefined) throw new UsageError('--registry-port can only be used with --name');
-      if (nodes !== undefined) throw new UsageError('--nodes can only be used with --name');
+    if (!changed('name'))
       return up({ ...options, home: flags.home || undefined, runtimeEndpoint, demo: !flags['no-demo'] });
-    }
-    if (flags.home !== '') throw new UsageError('--home and --name cannot be used together');
-    if ((runtimeEndpoint ?? defaultDockerEndpoint) !== defaultDockerEndpoint)
-      throw new UsageError('with --name, --container-runtime can only be docker: each node has its own Docker engine');
     const { upNamed } = await import('../../life-cycle/named-clusters/up-named.ts');
-    out(await withPlainErrors(() => upNamed({ ...options, name: flags.name, nodes, registryPort })));
+    out(await upNamed({ ...options, name: flags.name, nodes, registryPort }));
   },
 });

@@ -3,9 +3,8 @@ import { join, resolve } from 'node:path';
 import { nodes, persistentVolumes, type Node } from '@wherry/api';
 import { isDns1123Label, isDns1123Subdomain } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
-import { bool, CliError, defineCommand, string, UsageError, type Session } from '@wherry/command-line';
+import { bool, CliError, string, UsageError, type Session } from '@wherry/command-line';
 import { missingDataProblem } from '../../checks/cluster/check-backups.ts';
-import { withPlainErrors } from '../../checks/host-checks.ts';
 import type { Host } from '../../config/host.ts';
 import { findLockHolder, lockFile } from '../../host/files/host-lock.ts';
 import { requireHost } from '../../host/host.ts';
@@ -18,9 +17,10 @@ import { importVolume } from '../../life-cycle/volume-imports/import-volume.ts';
 import { resolveSource } from '../../life-cycle/volume-imports/source-folder.ts';
 import { ignoreNotFound } from '../../life-cycle/volume-moves/cluster-objects.ts';
 import { homeFlag, requireArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 import { claimNameOf } from './move.ts';
 
-export const volumeImportCommand = defineCommand({
+export const volumeImportCommand = defineClusterCommand({
   name: 'import',
   summary: 'Copy a folder of this host into a local-path volume for a claim',
   usage: '(FOLDER CLAIM | --cancel CLAIM) [flags]',
@@ -41,35 +41,36 @@ wherry volume import --cancel data-db-0 -n shop`,
     cancel: bool('Cancel an import that is unfinished, or whose claim does not exist yet'),
     ...homeFlag,
   },
-  run: (invocation) =>
-    withPlainErrors(async () => {
-      const { session, args, flags, io, out } = invocation;
-      const [folder] = requireArguments(invocation, flags.cancel ? ['claim'] : ['folder', 'claim']);
-      if (folder === '') throw new UsageError('an argument is empty');
-      const name = claimNameOf(args.at(-1) ?? '');
-      const paths = clusterPaths(flags.home || undefined);
-      const host = requireHostForImport(paths);
-      const source = flags.cancel ? undefined : resolveSource(paths, resolve(io.cwd, folder));
+  needs: ['host', 'root', 'host-files-or-context'],
+  checkArguments: (invocation) =>
+    void requireArguments(invocation, invocation.flags.cancel ? ['claim'] : ['folder', 'claim']),
+  run: async (invocation) => {
+    const { session, args, flags, io, out } = invocation;
+    const [folder = ''] = args;
+    if (folder === '') throw new UsageError('an argument is empty');
+    const name = claimNameOf(args.at(-1) ?? '');
+    const paths = clusterPaths(flags.home || undefined);
+    const host = requireHostForImport(paths);
+    const source = flags.cancel ? undefined : resolveSource(paths, resolve(io.cwd, folder));
 
-      await using hostClient = openHostClient(paths);
-      await requireApi(hostClient);
-      const node = await hostClient.resource(nodes).get(host.nodeName);
-      const { kubeconfig, context: kubeContext, server } = session.flags;
-      const isGiven = [kubeconfig, kubeContext, server, io.env['KUBECONFIG']].some(Boolean);
-      const client = isGiven || host.role === 'worker' ? await openGivenClient(session, node) : hostClient;
-      const namespace = client === hostClient ? session.flags.namespace || 'default' : await session.namespace();
-      requireValidNames(namespace, name);
+    await using hostClient = openHostClient(paths);
+    await requireApi(hostClient);
+    const node = await hostClient.resource(nodes).get(host.nodeName);
+    const { kubeconfig, context: kubeContext, server } = session.flags;
+    const isGiven = [kubeconfig, kubeContext, server, io.env['KUBECONFIG']].some(Boolean);
+    const client = isGiven || host.role === 'worker' ? await openGivenClient(session, node) : hostClient;
+    const namespace = client === hostClient ? session.flags.namespace || 'default' : await session.namespace();
+    requireValidNames(namespace, name);
 
-      using _lock = await lockClaim(paths, `${namespace}/${name}`);
-      const progress = new Progress(io.stderr);
-      const context = { paths, client, kubeconfig, node, namespace, name, progress, signal: session.signal };
-      const work = source === undefined ? cancelImport(context) : importVolume(context, source, flags['storage-class']);
-      out(`persistentvolumeclaim/${name} ${await work}\n`);
-    }),
+    using _lock = await lockClaim(paths, `${namespace}/${name}`);
+    const progress = new Progress(io.stderr);
+    const context = { paths, client, kubeconfig, node, namespace, name, progress, signal: session.signal };
+    const work = source === undefined ? cancelImport(context) : importVolume(context, source, flags['storage-class']);
+    out(`persistentvolumeclaim/${name} ${await work}\n`);
+  },
 });
 
 function requireHostForImport(paths: ClusterPaths): Host {
-  if (process.getuid?.() !== 0) throw new CliError('an import needs root to keep the owners of files; try sudo');
   const host = requireHost(paths);
   const problem = missingDataProblem(paths);
   if (problem !== undefined) throw new CliError(problem);

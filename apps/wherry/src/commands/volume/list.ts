@@ -2,7 +2,9 @@ import type { Node, PersistentVolume, PersistentVolumeClaim } from '@wherry/api'
 import { formatStorage, readNodeFolders } from '@wherry/api/volume-usage';
 import { StatusError } from '@wherry/apimachinery';
 import { humanDuration } from '@wherry/basics';
-import { bool, defineCommand, UsageError, type CommandSpec, type Invocation } from '@wherry/command-line';
+import { bool, type CommandSpec, type Invocation } from '@wherry/command-line';
+import { noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 import { outputFlags, printableLine, printTable } from '../output.ts';
 import { listAdvice } from './volume-advice.ts';
 import { volumeRowsOf, type VolumeRow } from './volume-rows.ts';
@@ -12,7 +14,7 @@ const nodeTimeoutMs = 10_000;
 const recentMs = 300_000;
 const columns = ['NAMESPACE', 'CLAIM', 'STATUS', 'NODE', 'REQUEST', 'USED', 'DISK FREE', 'BACKUP', 'PATH'];
 
-export const volumeListCommand: CommandSpec = defineCommand({
+export const volumeListCommand: CommandSpec = defineClusterCommand({
   name: 'list',
   aliases: ['ls'],
   summary: 'List the claims with their nodes, disk usage and last backups',
@@ -29,9 +31,10 @@ wherry volume list
 # List the volumes of all namespaces, with sizes in bytes
 wherry volume list -A -o json`,
   flags: { ...outputFlags, 'all-namespaces': bool('List the volumes of all namespaces', false, { short: 'A' }) },
+  needs: ['api'],
+  checkArguments: noArguments,
   run: async (invocation) => {
-    const { session, io, args, flags, err } = invocation;
-    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
+    const { session, io, flags, err } = invocation;
     const namespace = flags['all-namespaces'] ? undefined : await session.namespace();
     const rows = await readRows(invocation, namespace);
     if (rows.length === 0 && flags.output === '')

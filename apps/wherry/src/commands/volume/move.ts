@@ -1,6 +1,6 @@
 import { hasBackupHooks, volumeMoveOf, type PersistentVolume } from '@wherry/api';
 import { humanDuration, shellWord } from '@wherry/basics';
-import { bool, CliError, defineCommand, string, UsageError, type Session } from '@wherry/command-line';
+import { bool, CliError, string, UsageError, type Session } from '@wherry/command-line';
 import { Progress } from '../../host/progress.ts';
 import { openArchives } from '../../life-cycle/volume-moves/backup-archives.ts';
 import { cancelMoves } from '../../life-cycle/volume-moves/end-move.ts';
@@ -14,8 +14,9 @@ import {
 } from '../../life-cycle/volume-moves/cluster-objects.ts';
 import { dataProblem, type Destination } from '../../life-cycle/volume-moves/existing-data.ts';
 import { checkPlan, moveVolumes } from '../../life-cycle/volume-moves/move-volumes.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 
-export const volumeMoveCommand = defineCommand({
+export const volumeMoveCommand = defineClusterCommand({
   name: 'move',
   summary: 'Move local-path volumes and their pods to another node',
   usage: 'CLAIM... (--to NODE | --cancel) [flags]',
@@ -40,8 +41,11 @@ wherry volume move data-db-0 --cancel`,
       'Pull no images, and do not check host paths, ConfigMaps, Secrets and workloads without a pod',
     ),
   },
-  run: async ({ session, args, flags, out, io }) => {
+  needs: ['api'],
+  checkArguments: ({ flags }) => {
     if (flags.cancel === (flags.to !== '')) throw new UsageError('use either --to NODE or --cancel');
+  },
+  run: async ({ session, args, flags, out, io }) => {
     const { cluster, named } = await findVolumes(session, args);
     const options = { client: await session.client(), progress: new Progress(io.stderr), signal: session.signal };
     if (flags.cancel) {
@@ -74,7 +78,7 @@ wherry volume move data-db-0 --cancel`,
   },
 });
 
-export const volumeRestoreCommand = defineCommand({
+export const volumeRestoreCommand = defineClusterCommand({
   name: 'restore',
   summary: 'Restore the volumes of a lost node from a backup onto another node',
   usage: 'CLAIM... --from FILE --to NODE [flags]',
@@ -88,8 +92,11 @@ wherry volume restore data-db-0 --from host2.backup --to host3`,
     from: string('A file of "wherry backup --volumes" on this machine'),
     to: string('The node that receives the volumes'),
   },
-  run: async ({ session, args, flags, out, io }) => {
+  needs: ['api'],
+  checkArguments: ({ flags }) => {
     if (flags.from === '' || flags.to === '') throw new UsageError('--from FILE and --to NODE are required');
+  },
+  run: async ({ session, args, flags, out, io }) => {
     const { cluster, named } = await findVolumes(session, args);
     const plan = { to: flags.to, isRestore: true, force: false };
     const volumes = checkPlan(cluster, { ...plan, volumes: named });

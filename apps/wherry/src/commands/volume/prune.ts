@@ -2,7 +2,7 @@ import { basename } from 'node:path/posix';
 import { isBeingImported, persistentVolumes, staleNodesOf, volumeMove, volumeMoveOf } from '@wherry/api';
 import { isUnknownToStore } from '@wherry/api/volume-copies';
 import type { RestClient } from '@wherry/client';
-import { bool, CliError, defineCommand } from '@wherry/command-line';
+import { bool, CliError } from '@wherry/command-line';
 import {
   ignoreNotFound,
   liveClaimOf,
@@ -11,11 +11,12 @@ import {
 } from '../../life-cycle/volume-moves/cluster-objects.ts';
 import { runKubeletTask } from '../../life-cycle/volume-moves/kubelet-task.ts';
 import { withStaleNodes } from '../../life-cycle/volume-moves/move-record.ts';
+import { defineClusterCommand } from '../needs/define.ts';
 import { printableLine } from '../output.ts';
 import { claimKeysOf } from './move.ts';
 import { unusedFolderRows, type FolderRow } from './volume-rows.ts';
 
-export const volumePruneCommand = defineCommand({
+export const volumePruneCommand = defineClusterCommand({
   name: 'prune',
   summary: 'Delete the folders that moves and restores of a claim have left behind',
   usage: 'CLAIM... [flags]',
@@ -32,6 +33,7 @@ wherry volume prune data-db-0`,
     force: bool('Delete the folders even if they may be the last copy of their data'),
     'dry-run': bool('Only show the folders that would be deleted'),
   },
+  needs: ['api'],
   run: async ({ session, args, flags, out, err }) => {
     const keys = await claimKeysOf(session, args);
     const client = await session.client();

@@ -17,6 +17,7 @@ import { familiesOf } from '../../config/cluster-ranges.ts';
 import { hostControlPlane, type Host } from '../../config/host.ts';
 import { type Settings, settingsOf } from '../../config/settings.ts';
 import { writeHost } from '../../host/host.ts';
+import { callingUser } from '../../host/kubeconfigs/calling-user.ts';
 import { hostNetworks } from '../../host/network/host-address.ts';
 import { chooseAddresses, type NodeAddresses, waitForAddresses } from '../../host/network/node-addresses.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
@@ -82,6 +83,7 @@ export async function init(options: InitOptions): Promise<string> {
     certificateKey,
     needsNetwork: cluster.podNetwork.backend === 'none',
     adminKubeconfig: paths.adminKubeconfig,
+    isThroughSudo: callingUser() !== undefined,
   });
 }
 

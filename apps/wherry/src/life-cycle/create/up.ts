@@ -1,4 +1,5 @@
-import { isBundle, userFacingCommand } from '@wherry/bundle/program-path';
+import { shellWord } from '@wherry/basics';
+import { typedCommand, typedCommandAsRoot } from '@wherry/bundle/typed-command';
 import type { RestClient } from '@wherry/client';
 import { addOns } from '../../add-ons/add-on-list.ts';
 import { buildDemoImage, curlDemo, deployDemo } from '../../add-ons/images/demo.ts';
@@ -30,10 +31,12 @@ import { readHost, singleHost, readJoinedHost, writeHost, updateHost } from '../
 import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { hostNetworks } from '../../host/network/host-address.ts';
 import { chooseAddresses, waitForAddresses } from '../../host/network/node-addresses.ts';
-import { clusterPaths } from '../../host/paths.ts';
+import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { homeArgs } from '../../host/processes/processes.ts';
 import { Progress, runInBackground } from '../../host/progress.ts';
-import { playHint, requireRootOnLinux } from '../../host/requirements.ts';
+import { playHint } from '../../host/requirements.ts';
 import { countControlPlanes } from '../../host/store-folders.ts';
+import { formatSuggestions, kubectlCommand, type Suggestion } from '../../host/suggestions.ts';
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
 import { chooseUpRuntime, ensurePrograms, ensureRuntime, runtimeTitle } from '../../runtimes/ensure-runtime.ts';
 import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
@@ -77,7 +80,6 @@ export interface UpOptions {
 
 /** Starts a cluster on this host. Daemons that already run with the right flags are not restarted. */
 export async function up(options: UpOptions): Promise<void> {
-  requireRootOnLinux('up');
   const paths = clusterPaths(options.home);
   const conflict = multiHostConflict(readJoinedHost(paths));
   if (conflict !== undefined) failOnProblems([conflict]);
@@ -144,7 +146,7 @@ export async function up(options: UpOptions): Promise<void> {
   await updateAddOns(context, admin, others);
   if (dns?.state === 'updated')
     await progress.step('cluster DNS answers', () => waitForAddOn(admin, 'dns', { timeoutMs: dnsTimeoutMs }));
-  process.stdout.write(nextSteps(kubeconfig, options.demo));
+  process.stdout.write(nextSteps(paths, kubeconfig, options.demo));
 }
 
 /** Checks the requirements that `up` cannot install. @throws {CliError} */
@@ -184,21 +186,21 @@ async function runDemo(
   });
 }
 
-function nextSteps(kubeconfig: string, demo: boolean): string {
-  const command = userFacingCommand();
-  const up = isBundle ? `${command} up` : 'scripts/up';
-  const down = isBundle ? `${command} down` : 'scripts/down';
-  const tries = [
-    'kubectl get nodes,pods,services -A     # context "wherry" in ' + kubeconfig,
-    `${`${command} get pods -A -w`.padEnd(38)} # Wherry's own CLI, with the commands and flags of kubectl`,
-    ...(demo
-      ? [
-          'kubectl scale deployment demo --replicas=5 && kubectl rollout status deployment demo',
-          'kubectl delete pod -l app=demo         # the pods are replaced',
-          'kubectl logs -f deployment/demo',
-        ]
-      : [`${up.padEnd(38)} # deploys the demo`]),
-    `${down.padEnd(38)} # removes the cluster, but keeps the data of PersistentVolumes`,
+function nextSteps(paths: ClusterPaths, kubeconfig: string, demo: boolean): string {
+  const kubectl = kubectlCommand();
+  const home = homeArgs(paths)
+    .map((arg) => ` ${shellWord(arg)}`)
+    .join('');
+  const withDemo: Suggestion[] = [
+    [`${kubectl} scale deployment demo --replicas=5`],
+    [`${kubectl} delete pod -l app=demo`, 'the pods are replaced'],
+    [`${kubectl} logs -f deployment/demo`],
   ];
-  return `\nThe cluster is up. Try:\n${tries.map((line) => `  ${line}\n`).join('')}`;
+  const withoutDemo: Suggestion[] = [[`${typedCommandAsRoot()} up${home}`, 'deploys the demo']];
+  return `\nThe cluster is up. Try:\n${formatSuggestions([
+    [`${kubectl} get nodes,pods,services -A`, `context "wherry" in ${kubeconfig}`],
+    [`${typedCommand()} get pods -A -w`, "Wherry's own CLI, with the commands and flags of kubectl"],
+    ...(demo ? withDemo : withoutDemo),
+    [`${typedCommandAsRoot()} down${home}`, 'removes the cluster, but keeps the data of PersistentVolumes'],
+  ])}`;
 }

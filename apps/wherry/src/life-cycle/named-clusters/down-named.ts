@@ -1,11 +1,11 @@
 import { existsSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { typedCommandAsRoot } from '@wherry/bundle/typed-command';
 import { failOnProblems } from '../../checks/host-checks.ts';
 import { mountPoints, removeIfEmpty } from '../../host/files/mounts.ts';
 import { removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { namedClustersFolder, namedClustersRunFolder } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { requireRootOnLinux } from '../../host/requirements.ts';
 import { downActions, formatDryRun } from '../remove/dry-run.ts';
 import { formatLeftovers, type Leftovers } from '../remove/volume-data.ts';
 import { fabricOf, removeNetwork } from './cluster-network.ts';
@@ -28,7 +28,6 @@ export interface DownRequest {
  * works with a damaged record. Returns the text for the user.
  */
 export async function downNamed({ name, keepData, deleteVolumes }: DownRequest): Promise<string> {
-  requireRootOnLinux('down');
   failOnProblems(nameProblems(name));
   using _lock = await lockCluster(name);
   const folder = clusterFolder(name);
@@ -45,7 +44,8 @@ export async function downNamed({ name, keepData, deleteVolumes }: DownRequest):
     rmSync(join(namedClustersRunFolder, name), { recursive: true, force: true });
     removeFolderIfEmpty(namedClustersRunFolder);
   });
-  if (keepData) return `\nThe data of the cluster is kept. "wherry up --name ${name}" starts it again.\n`;
+  if (keepData)
+    return `\nThe data of the cluster is kept. "${typedCommandAsRoot()} up --name ${name}" starts it again.\n`;
   const left: Leftovers[] = [];
   await progress.step('data, certificates and logs', async () => {
     forgetCluster(folder);
@@ -55,12 +55,11 @@ export async function downNamed({ name, keepData, deleteVolumes }: DownRequest):
     await withMachineLock(() => removeFolderIfEmpty(namedClustersFolder));
   });
   const all = { volumes: left.flatMap(({ volumes }) => volumes), others: left.flatMap(({ others }) => others) };
-  return formatLeftovers(all, `wherry down --name ${name}`);
+  return formatLeftovers(all, `${typedCommandAsRoot()} down --name ${name}`);
 }
 
 /** Describes the effects of `downNamed`, and changes nothing. */
 export function previewDownNamed({ name, keepData, deleteVolumes }: DownRequest): string {
-  requireRootOnLinux('down');
   failOnProblems(nameProblems(name));
   const nodes = findNodes(name);
   const actions = [

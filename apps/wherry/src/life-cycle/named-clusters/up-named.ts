@@ -1,4 +1,4 @@
-import { userFacingCommand } from '@wherry/bundle/program-path';
+import { typedCommandAsRoot } from '@wherry/bundle/typed-command';
 import { loadPodPrograms } from '../../add-ons/images/app-images.ts';
 import { waitForAddOn } from '../../add-ons/workload-status.ts';
 import { findNewAdminGroup } from '../../certs/users/admin-user.ts';
@@ -12,7 +12,7 @@ import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.
 import { requireFamilies } from '../../host/network/node-addresses.ts';
 import { type HostProgram, hostPrograms, isOnPath } from '../../host/packages.ts';
 import { Progress } from '../../host/progress.ts';
-import { requireRootOnLinux } from '../../host/requirements.ts';
+import { formatSuggestions, kubectlCommand } from '../../host/suggestions.ts';
 import { installPrograms } from '../../runtimes/ensure-runtime.ts';
 import { checkExistingCluster, type ClusterRequest, planCluster } from './check-request.ts';
 import { startNetwork } from './cluster-network.ts';
@@ -29,7 +29,6 @@ const dnsTimeoutMs = 300_000;
 
 /** Creates a named cluster, or starts the parts of an existing one that do not run. Returns the text for the user. */
 export async function upNamed(request: ClusterRequest): Promise<string> {
-  requireRootOnLinux('up');
   failOnProblems([...nameProblems(request.name), ...registryPortProblems(request.registryPort ?? 0)]);
   using _lock = await lockCluster(request.name);
   const progress = new Progress();
@@ -41,7 +40,7 @@ export async function upNamed(request: ClusterRequest): Promise<string> {
     return remark;
   });
   await startNodes(cluster, nodes, progress).catch((cause: Error) => {
-    const choices = `Run the command again to continue, or "wherry down --name ${name}" to remove the cluster`;
+    const choices = `Run the command again to continue, or "${typedCommandAsRoot()} down --name ${name}" to remove the cluster`;
     throw new Error(`${cause.message}\n${choices}`, { cause });
   });
   const plane = await cluster.requireControlPlane();
@@ -94,13 +93,12 @@ function missingPrograms({ settings }: ClusterRecord): HostProgram[] {
 }
 
 function nextSteps({ record: { name } }: NamedCluster, kubeconfig: string): string {
-  const command = userFacingCommand();
+  const command = typedCommandAsRoot();
   const tries = [
-    ['kubectl get nodes -o wide', `context "${kubeconfigOf(name).context}" in ${kubeconfig}`],
+    [`${kubectlCommand()} get nodes -o wide`, `context "${kubeconfigOf(name).context}" in ${kubeconfig}`],
     [`${command} node add ${name}`, 'adds a worker'],
     [`${command} node list`, 'shows the nodes, which "node stop" and "node disconnect" can make fail'],
     [`${command} down --name ${name}`, 'removes the cluster, but keeps the data of PersistentVolumes'],
   ] as const;
-  const width = Math.max(...tries.map(([line]) => line.length));
-  return `\nThe cluster ${name} is up. Try:\n${tries.map(([line, effect]) => `  ${line.padEnd(width)} # ${effect}\n`).join('')}`;
+  return `\nThe cluster ${name} is up. Try:\n${formatSuggestions(tries)}`;
 }

@@ -1,6 +1,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { flushFolder, shellWord } from '@wherry/basics';
+import { typedCommandAsRoot } from '@wherry/bundle/typed-command';
 import { CliError } from '@wherry/command-line';
 import { NfsExport } from '@wherry/host/nfs-export';
 import { multiHostConflict } from '../../checks/host-checks.ts';
@@ -17,7 +18,6 @@ import { removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig
 import { type ClusterPaths, defaultDockerEndpoint, clusterPaths, commandFor } from '../../host/paths.ts';
 import { stopRunningDaemons } from '../../host/processes/processes.ts';
 import { Progress } from '../../host/progress.ts';
-import { requireRootOnLinux } from '../../host/requirements.ts';
 import { hasHadStore } from '../../host/store-folders.ts';
 import { undoRegistries } from '../../runtimes/apply-registries.ts';
 import { runtimeTitle, stopRuntime } from '../../runtimes/ensure-runtime.ts';
@@ -96,7 +96,7 @@ export async function removeClusterFiles(step: Step, verb: 'down' | 'reset', opt
     for (const folder of folders) if (existsSync(folder)) await flushFolder(folder);
   });
   const home = options.customHome ? ` --home=${shellWord(options.paths.home)}` : '';
-  process.stdout.write(formatLeftovers(left, `wherry ${verb}${home}`));
+  process.stdout.write(formatLeftovers(left, `${typedCommandAsRoot()} ${verb}${home}`));
 }
 
 export interface DownOptions {
@@ -108,7 +108,6 @@ export interface DownOptions {
 
 /** Stops the cluster of `wherry up`, and removes its files except the data of volumes. */
 export async function down(options: DownOptions): Promise<void> {
-  requireRootOnLinux('down');
   const paths = clusterPaths(options.home);
   requireHostOfUp(paths);
   using _lock = await lockHost(paths);
@@ -125,7 +124,6 @@ export async function down(options: DownOptions): Promise<void> {
 
 /** Describes the effects of `down`, and changes nothing. */
 export function previewDown({ home, keepData, deleteVolumes }: DownOptions): string {
-  requireRootOnLinux('down');
   const paths = clusterPaths(home);
   requireHostOfUp(paths);
   const found = findFiles({ paths, customHome: home !== undefined, deleteVolumes });

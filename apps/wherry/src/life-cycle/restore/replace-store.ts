@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { leases, nodes } from '@wherry/api';
 import { hostOfUrl, shellWord } from '@wherry/basics';
 import { restoreStore } from '@wherry/store/backup';
+import { buildDemoImage, isDemoImageUsed } from '../../add-ons/images/demo.ts';
+import { demoImage, recordImage, wantedImages } from '../../add-ons/images/image-record.ts';
 import { waitForSignature } from '../../certs/bootstrap/cluster-info.ts';
 import { generateBootstrapToken } from '../../certs/bootstrap/token.ts';
 import { controlPlaneLabel, controlPlanesOf, type Host, hostControlPlane } from '../../config/host.ts';
@@ -14,6 +16,7 @@ import { writeHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { apiserverDataFolder } from '../../host/store-folders.ts';
+import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
 import type { EtcdMember } from '../../store/etcd-client.ts';
 import { leavingMember, removeApiserverRecord } from '../../store/leave-store.ts';
 import { keptPath, moveFolder, setStoreAside } from '../../store/move-store.ts';
@@ -116,6 +119,14 @@ export async function startReplacedStore(
     if (nodeIp !== host.nodeIp) await removeApiserverRecord(access, leavingMember({ ...host, nodeIp }));
   await using admin = hostAdminClient(paths);
   await new Progress().step('controllers', () => waitForSignature(admin, token));
+}
+
+/** Builds the image of the demo, if the restored objects need it. The maintenance then keeps it, as after `up`. */
+export async function restoreDemoImage(paths: ClusterPaths, { runtimeEndpoint }: Host): Promise<void> {
+  await using admin = hostAdminClient(paths);
+  if (wantedImages(paths).includes(demoImage) || !(await isDemoImageUsed(admin))) return;
+  await new Progress().step('demo image', async () => buildDemoImage(await requireHostRuntime(runtimeEndpoint)));
+  recordImage(paths, demoImage);
 }
 
 /** Returns advice about the lost control planes of a restored cluster, whose pods would be missing for five minutes. */

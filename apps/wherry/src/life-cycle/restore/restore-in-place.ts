@@ -21,7 +21,7 @@ import { readKnownMembers } from '../../store/read-store.ts';
 import { saveClusterConfiguration } from '../settings/host-target.ts';
 import { readCaCertificate } from '../steps/start-control-plane.ts';
 import { findOtherControlPlanes, requireOthersStopped, warnOfPossibleSplit } from './living-cluster.ts';
-import { lostNodesAdvice, replaceStore, startReplacedStore } from './replace-store.ts';
+import { lostNodesAdvice, replaceStore, restoreDemoImage, startReplacedStore } from './replace-store.ts';
 
 /**
  * Replaces the store of this control plane by the one in a backup or snapshot. Keys and settings stay as they are.
@@ -50,6 +50,7 @@ export async function restoreInPlace(file: string, home: string | undefined): Pr
     await replaceStore(paths, host, { command: 'restore', data: { revision, snapshot }, former });
   }
   await startReplacedStore(paths, host, { home, former, servers: others?.servers });
+  await restoreDemoImage(paths, host);
   if (hasOtherHosts) await saveClusterConfiguration(paths, host.cluster);
   const done = `\nThe cluster is restored from ${file}.\n`;
   if (others === undefined) return done;

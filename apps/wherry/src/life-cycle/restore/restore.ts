@@ -31,7 +31,7 @@ import { workerInstructions } from '../maintenance/move-host.ts';
 import { requireFreeApiAddress, checkClusterNetwork, checkHost } from '../steps/check-host.ts';
 import { hasStoreData } from '../steps/start-control-plane.ts';
 import { requireClusterDown, warnOfPossibleSplit } from './living-cluster.ts';
-import { lostNodesAdvice, replaceStore, startReplacedStore } from './replace-store.ts';
+import { lostNodesAdvice, replaceStore, restoreDemoImage, startReplacedStore } from './replace-store.ts';
 
 export interface RestoreOptions {
   file: string;
@@ -74,6 +74,7 @@ export async function restore(options: RestoreOptions): Promise<string> {
     await replaceStore(paths, host, { command: 'restore', data });
     inheritBackupDirectory(paths, host);
     await startReplacedStore(paths, host, { home: options.home, servers });
+    await restoreDemoImage(paths, host);
   };
   if (manifest.setup === 'up') {
     await checkUpHost(plan.settings.cluster, true);

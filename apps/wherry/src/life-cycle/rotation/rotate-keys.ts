@@ -39,7 +39,6 @@ interface RotateOptions extends WaitOptions {
 /** Replaces the authorities and the key of service accounts, or goes on where an earlier call has ended. */
 export async function rotateKeys(paths: ClusterPaths, options: RotateOptions): Promise<string> {
   const host = requireHost(paths);
-  if (host.role === 'worker') throw new CliError('this host is a worker; run the command on a control plane');
   await lockAndRepair(paths);
   requireStandardFiles(paths, host);
   const problem = await withHostClient(paths, findApiProblem);

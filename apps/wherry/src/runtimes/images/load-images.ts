@@ -2,7 +2,6 @@ import { Readable, Writable } from 'node:stream';
 import { type Node, readyCondition } from '@wherry/api';
 import { CliError, type Io, type Session, statusOf } from '@wherry/command-line';
 import { runRemoteCommand } from '@wherry/kubectl/remote-command';
-import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import type { ImageArchive } from './image-archive.ts';
 import type { ImageSource } from './image-source.ts';
 import { nodeHasImages, areImagesLoaded, missingLayers, type NodeImages } from './image.ts';
@@ -95,7 +94,6 @@ async function sendArchive(
 
 /** Returns the named nodes, or all that match the label selector. @throws {CliError} if there is none */
 export async function selectNodes(session: Session, names: readonly string[], selector: string): Promise<Node[]> {
-  await requireApi(await session.client());
   const query = selector === '' ? {} : { labelSelector: selector };
   const { items } = await session.request<{ items: Node[] }>({ method: 'GET', path: '/api/v1/nodes', query });
   const unknown = names.filter((name) => !items.some(({ metadata }) => metadata.name === name));

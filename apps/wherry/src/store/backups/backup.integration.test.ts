@@ -91,7 +91,7 @@ test('keeps the earlier file if the backup fails', async () => {
     '--command-timeout=200ms',
   );
   expect(unreachable.code).toBe(1);
-  expect((await wherry('backup', file, `--home=${folder}`)).err).toContain('has no control plane');
+  expect((await wherry('backup', file, `--home=${folder}`)).err).toContain('does not belong to a cluster');
   expect(readFileSync(file).equals(before)).toBe(true);
   expect(readdirSync(folder)).toEqual(names);
 });

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { alreadyExists, invalid, notFound, unauthorized } from '@wherry/apimachinery';
-import { CliError, MultipleErrors, SilentExit, UsageError, explainError, addSourceToError } from './errors.ts';
+import { CliError, MultipleErrors, SilentExit, UsageError, addSourceToError } from './errors.ts';
+import { explainError, explainOwnError } from './explain-error.ts';
 
 const pods = { group: '', resource: 'pods' };
 const messageOf = (error: unknown): string => explainError(error, 'wherry get').text;
@@ -48,4 +49,34 @@ test("a refused connection is reported with the server's address", () => {
   expect(messageOf(new Error('fetch failed', { cause }))).toBe(
     'The connection to the server 127.0.0.1:6443 was refused - did you specify the right host or port?\n',
   );
+});
+
+test.each([new TypeError('sources is not iterable'), new ReferenceError('x is not defined'), 'a text'])(
+  'an unexpected exception is called a bug: %s',
+  (error) => {
+    for (const text of [messageOf(error), explainOwnError(error)]) {
+      expect(text).toMatch(/^error: this is a bug of Wherry\. Please report it/);
+      expect(text).toContain(String(error));
+    }
+  },
+);
+
+test('the report of a bug has the place in the program', () => {
+  expect(messageOf(new TypeError('a'))).toMatch(/\n {4}at .*explain-error\.test\.ts/);
+});
+
+test.each([
+  new Error('the disk is too small'),
+  new RangeError('the snapshot ends early'),
+  new TypeError('fetch failed', { cause: new Error('bad port') }),
+])('an expected failure is not called a bug: %s', (error) => {
+  expect(messageOf(error)).not.toContain('bug');
+});
+
+test('a system error becomes a sentence in each kind of error', () => {
+  const message = "ENOENT: no such file or directory, stat '/a'";
+  const sentence = 'cannot access /a: no such file or directory. Check the path\n';
+  for (const error of [new Error(message), new CliError(message), new Error('outer', { cause: new Error(message) })])
+    expect(messageOf(error)).toBe(`error: ${sentence}`);
+  expect(messageOf(new MultipleErrors([new CliError(message), new CliError('b')]))).toBe(`${sentence}b\n`);
 });

@@ -21,3 +21,10 @@ test.runIf(process.env['WHERRY_SANDBOX'])(
     expect(stdout).toBe('loaded br_netfilter\n');
   },
 );
+
+test.runIf(process.env['WHERRY_SANDBOX'])(
+  'a command of sudo does not get the home of root on the real host',
+  async () => {
+    expect((await run('getent', ['passwd', 'root'])).stdout.split(':')[5]).toBe('/var/lib/home');
+  },
+);

@@ -58,9 +58,10 @@ test.each([
   expect([typedCommand(given), typedCommandAsRoot(given)]).toEqual([plain, asRoot]);
 });
 
-test('the name is replaced in all messages only if the shell would not find it', () => {
+test('the name is replaced in all messages only if it would not work alone', () => {
   expect(replacementForWherry(start(clone, 'none'))).toBe(relative);
   expect(replacementForWherry(start(clone, 'bin'))).toBeUndefined();
+  expect(replacementForWherry(start(tarball, 'bin', { uid: 0, env: { SUDO_USER: 'ada' } }))).toBe('sudo wherry');
   const onNode = 'wherry node exec dev-1 -- wherry';
   expect(replacementForWherry(start(tarball, 'bin', { env: { WHERRY_TYPED_COMMAND: onNode } }))).toBe(onNode);
 });

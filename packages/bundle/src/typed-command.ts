@@ -40,16 +40,17 @@ export function typedCommand(start: Start = thisStart()): string {
 export function typedCommandAsRoot(start: Start = thisStart()): string {
   const { launcher, node, env, uid, sudoPath } = start;
   const command = typedCommand(start);
-  if (uid === 0 && env['SUDO_USER'] === undefined) return command;
+  if (env[typedCommandVariable] || (uid === 0 && env['SUDO_USER'] === undefined)) return command;
   const lacksWherry = command === 'wherry' && !isSameFile(findProgram('wherry', sudoPath), launcher);
   // The other installations bring their own Node.
   const lacksNode = isNpmPackage(start) && !isSameFile(findProgram('node', sudoPath), node);
   return lacksWherry || lacksNode ? `sudo env "PATH=$PATH" ${command}` : `sudo ${command}`;
 }
 
-/** Returns the words that must replace `wherry` in help and messages, if the shell would not find that name. */
+/** Returns the words that must replace `wherry` in help and messages, if that name alone would not work for the user. */
 export function replacementForWherry(start: Start = thisStart()): string | undefined {
-  const { env } = start;
+  const { env, uid } = start;
+  if (uid === 0 && env['SUDO_USER'] !== undefined) return typedCommandAsRoot(start);
   const isFound = !env[typedCommandVariable] && !isStartedByNpm(start) && findProgram('wherry', env['PATH']);
   return isFound ? undefined : typedCommand(start);
 }

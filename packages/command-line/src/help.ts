@@ -50,10 +50,15 @@ export function commandHelp(spec: CommandSpec, path: string): string {
 export function withTypedName(text: string, entries: readonly CommandEntry[], { typedName }: Io): string {
   if (typedName === undefined) return text;
   const nextWords = ['options', '<command>', '[flags]', ...entries.map(({ name }) => name)];
-  // In `node exec NODE -- wherry` and `npx --offline wherry`, the name is right as it is.
-  return text.replace(/(?<![\w./=-]|-- |--offline )wherry(?= ([\w<>[\]-]+))/g, (name, next: string) =>
-    nextWords.includes(next) ? typedName : name,
-  );
+  // In `node exec NODE -- wherry`, the name is right as it is. A `cluster of "wherry init"` is nothing to type.
+  const name = /(?<![\w./=-]|-- | of ")(sudo )?wherry(?= ([\w<>[\]-]+))/g;
+  const replace = (found: string, sudo = '', next = ''): string => {
+    if (!nextWords.includes(next)) return found;
+    return typedName.startsWith('sudo ') ? typedName : sudo + typedName;
+  };
+  // Some hints have the typed name already, which may contain `wherry`.
+  const parts = text.split(typedName).map((part) => part.replace(name, replace));
+  return parts.join(typedName);
 }
 
 /** Formats the descriptions of flags with kubectl's layout. */

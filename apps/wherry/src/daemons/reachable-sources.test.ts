@@ -34,6 +34,8 @@ test('sources that a daemon imports dynamically are found too', () => {
 
 test.each(['supervise', 'maintain-if-due'])('%s loads neither the command line nor the API client', (program) => {
   const isLarge = (path: string): boolean =>
-    /\/(commands|kubectl|client|api|command-line(?!\/src\/errors))\//.test(path.slice(installationFolder().length));
+    /\/(commands|kubectl|client|api|command-line(?!\/src\/(system-)?errors))\//.test(
+      path.slice(installationFolder().length),
+    );
   expect([...findReachableSources(programPath(program))].filter(isLarge)).toEqual([]);
 });

@@ -217,6 +217,7 @@ describe('evaluating the facts of a host', () => {
     const found = problems({
       root: false,
       capabilities: 0n,
+      sysctls: { 'net/ipv4/ip_forward': { value: '0', writable: false } },
     });
     expect(found.map(({ check }) => check)).toEqual(['root']);
   });

@@ -154,7 +154,7 @@ function checkTrustStore({ hasTrustStore, packageManager }: HostFacts): Finding 
 }
 
 /** Checks kernel settings. The daemons set them, so it is sufficient that they are writable. */
-function checkSysctls({ sysctls: all }: HostFacts): Finding[] {
+function checkSysctls({ sysctls: all, root: isRoot }: HostFacts): Finding[] {
   const wanted = [
     ['net/ipv4/ip_forward', 'no traffic is forwarded to pods', true],
     ['net/bridge/bridge-nf-call-iptables', 'pods cannot reach pods on the same node through a Service', false],
@@ -164,6 +164,8 @@ function checkSysctls({ sysctls: all }: HostFacts): Finding[] {
     // The setting does not exist without the module br_netfilter, which has its own check.
     if (setting === undefined) return [];
     const key = name.replaceAll('/', '.');
+    if (!isRoot && setting.value !== '1')
+      return finding(key, true, { found: `${setting.value}; only root can see whether it can be set` });
     return finding(key, setting.value === '1' || setting.writable, {
       found: setting.value === '1' ? '1' : `${setting.value}, will be set to 1`,
       fatal,

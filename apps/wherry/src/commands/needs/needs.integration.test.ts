@@ -34,7 +34,6 @@ test.each([
   'backup file',
   'upgrade',
   'maintain',
-  'supervise',
   'etcd status',
   'certs check-expiration',
   'token list',

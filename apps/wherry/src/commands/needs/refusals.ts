@@ -10,6 +10,7 @@ import { contextOfCluster } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { homeArgs } from '../../host/processes/processes.ts';
 import { playHint } from '../../host/requirements.ts';
+import { formatSuggestions, type Suggestion } from '../../host/suggestions.ts';
 import type { NeedsDeclaration } from './needs.ts';
 
 export function notLinux({ path }: Invocation, platform: string): CliError {
@@ -57,12 +58,7 @@ export function noHostCluster(
     return ['node', 'exec', controlPlane, '--', 'wherry', ...invocation.argv];
   });
   if (named.length > 0) return refusal(`${problem}.`, ...named);
-  return refusal(
-    `${problem}.`,
-    ...describeCurrentContext(invocation),
-    'To create one on this host:',
-    ...waysToCreate(),
-  );
+  return refusal(`${problem}.`, ...describeCurrentContext(invocation), 'To create one on this host:', waysToCreate());
 }
 
 export function noNamedCluster(paths: ClusterPaths): CliError {
@@ -83,8 +79,8 @@ export function noKubeconfig(invocation: Invocation, paths: ClusterPaths): CliEr
     );
   const named = describeNamedClusters(({ name }) => ['up', '--name', name], 'This adds its context:');
   if (named.length > 0) return refusal('there is no kubeconfig.', ...named);
-  const play = `  ${typedCommand()} play   # with simulated nodes`;
-  return refusal('there is no kubeconfig; set KUBECONFIG, or start a cluster:', play, ...waysToCreate());
+  const play: Suggestion = [`${typedCommand()} play`, 'with simulated nodes'];
+  return refusal('there is no kubeconfig; set KUBECONFIG, or start a cluster:', waysToCreate(play));
 }
 
 export function brokenApi(
@@ -130,8 +126,13 @@ function describeCurrentContext({ session, io }: Invocation): string[] {
   ];
 }
 
-function waysToCreate(): string[] {
-  return [`${asRoot(['up'])}   # on this host alone`, `${asRoot(['init'])}   # that other hosts can join`];
+function waysToCreate(...others: Suggestion[]): string {
+  const command = typedCommandAsRoot();
+  const ways: Suggestion[] = [
+    [`${command} up`, 'on this host alone'],
+    [`${command} init`, 'that other hosts can join'],
+  ];
+  return formatSuggestions([...others, ...ways]).trimEnd();
 }
 
 /** Returns an indented line with the command that runs Wherry as root with these arguments. */

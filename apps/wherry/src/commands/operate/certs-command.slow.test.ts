@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { secrets } from '@wherry/api';
+import { configMaps, secrets } from '@wherry/api';
 import { loadKubeconfig } from '@wherry/client';
 import {
   createCa,
@@ -171,6 +171,8 @@ test("certificates are uploaded for other control planes, and a worker's kube-pr
   await using _ = cluster;
   await makeControlPlane();
   await cluster.writeKubeconfig(join(paths.config, 'super-admin.kubeconfig'));
+  expect((await certs('upload')).err).toContain('hosts can join only a cluster of "wherry init"');
+  await cluster.client.resource(configMaps).create({ metadata: { name: 'cluster-info', namespace: 'kube-public' } });
   const { out, err } = await certs('upload');
   expect([out, err]).toEqual([expect.stringMatching(/^[0-9a-f]{64}\n$/), '']);
   const { data } = await cluster.client.resource(secrets).get('kubeadm-certs', { namespace: 'kube-system' });

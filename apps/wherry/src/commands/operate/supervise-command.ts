@@ -1,10 +1,13 @@
+import { mkdirSync } from 'node:fs';
 import process from 'node:process';
 import { bool, CliError, type CommandSpec, duration, string } from '@wherry/command-line';
 import { livenessTimeoutMs } from '../../daemons/supervisor/liveness-monitor.ts';
+import { hasCluster } from '../../host/find-clusters.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { daemonEnvironment, supervisorCommandLine } from '../../host/processes/processes.ts';
 import { noArguments } from '../flags.ts';
 import { defineClusterCommand } from '../needs/define.ts';
+import { noHostCluster } from '../needs/refusals.ts';
 
 export const superviseCommand: CommandSpec = defineClusterCommand({
   name: 'supervise',
@@ -29,18 +32,23 @@ supervisor is killed, the daemons keep running, and the next supervisor takes th
     'network-of': string('Only restore the rules of this machine for a named cluster', '', { hidden: true }),
     'exit-when-empty': bool('Exit if there are no daemons to run at the start', false, { hidden: true }),
   },
-  needs: ({ flags }) => {
-    // Older versions start the supervisor with the hidden flags, also for a host that is not set up yet.
-    const isInternal = flags['exit-when-empty'] || flags['only-hanging'] || flags['network-of'] !== '';
-    return isInternal ? [] : ['host', 'host-files'];
-  },
-  onNamedCluster: (name) => ['up', '--name', name],
+  needs: ({ flags }) => [flags.home === '' ? 'root' : 'host-files'],
   checkArguments: noArguments,
-  run: async ({ flags }) => {
+  run: async (invocation) => {
+    const { flags, err } = invocation;
+    const paths = clusterPaths(flags.home || undefined);
+    const exitsWhenEmpty = flags['exit-when-empty'] || flags['only-hanging'];
+    // The supervisor would end with a stack trace.
+    mkdirSync(paths.run, { recursive: true });
+    // An init system may start the supervisor before the host has joined.
+    if (!hasCluster(paths) && !exitsWhenEmpty && flags['network-of'] === '') {
+      const { message } = noHostCluster(invocation, paths, (name) => ['up', '--name', name]);
+      err(`Waiting for daemons to run, because ${message}\nPress Ctrl+C to stop.\n`);
+    }
     const command = supervisorCommandLine(
-      clusterPaths(flags.home || undefined),
+      paths,
       `--liveness-timeout-ms=${flags['liveness-timeout']}`,
-      ...(flags['exit-when-empty'] || flags['only-hanging'] ? ['--exit-when-empty'] : []),
+      ...(exitsWhenEmpty ? ['--exit-when-empty'] : []),
       ...(flags['network-of'] === '' ? [] : [`--network-of=${flags['network-of']}`]),
     );
     if (process.execve === undefined) throw new CliError('wherry supervise needs Linux');

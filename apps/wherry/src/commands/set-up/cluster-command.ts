@@ -1,4 +1,3 @@
-import { typedCommandAsRoot } from '@wherry/bundle/typed-command';
 import { alignColumns, type CommandSpec, tableLayout } from '@wherry/command-line';
 import { contextOfCluster } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { type ClusterRecord, listClusters } from '../../life-cycle/named-clusters/cluster-record.ts';
@@ -17,7 +16,7 @@ const listCommand = defineClusterCommand({
   run: async ({ out, err }) => {
     const rows = await Promise.all(listClusters().map(rowOf));
     const header = 'NAME\tRUNNING\tCONTROL-PLANES\tCONTEXT\tSERVER\tPODS\tSERVICES\n';
-    if (rows.length === 0) err(`No named clusters found. "${typedCommandAsRoot()} up --name NAME" creates one.\n`);
+    if (rows.length === 0) err('No named clusters found. "wherry up --name NAME" creates one.\n');
     else out(alignColumns(header + rows.join(''), tableLayout));
   },
 });

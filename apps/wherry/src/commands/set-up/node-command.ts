@@ -6,6 +6,8 @@ import {
   bool,
   CliError,
   type CommandSpec,
+  type Invocation,
+  withTypedName,
   SilentExit,
   tableLayout,
   UsageError,
@@ -63,9 +65,10 @@ A node that is stopped or disconnected is not drained. The data of PersistentVol
   },
   needs: ['named-cluster', 'root'],
   checkArguments: ({ args }) => void onlyArgument(args, 'NODE'),
-  run: async ({ args, flags, out }) => {
+  run: async (invocation) => {
+    const { flags } = invocation;
     const remove = flags['dry-run'] ? previewNodeRemoval : removeNode;
-    out(await changeNode(args, (cluster, node) => remove(cluster, node, flags['delete-volumes'])));
+    await changeNode(invocation, (cluster, node) => remove(cluster, node, flags['delete-volumes']));
   },
 });
 
@@ -159,15 +162,15 @@ function simpleCommand(
     flags: {},
     needs: ['named-cluster', 'root'],
     checkArguments: ({ args }) => void onlyArgument(args, 'NODE'),
-    run: async ({ args, out }) => out(await changeNode(args, change)),
+    run: (invocation) => changeNode(invocation, change),
   });
 }
 
-async function changeNode(args: readonly string[], change: Change): Promise<string> {
+async function changeNode({ args, commands, io, out }: Invocation, change: Change): Promise<void> {
   const name = onlyArgument(args, 'NODE');
   using _lock = await lockCluster(findNode(name)[0].record.name);
   // The command that had the lock may have changed the cluster.
-  return await change(...findNode(name));
+  out(withTypedName(await change(...findNode(name)), commands, io));
 }
 
 function findNode(name: string): [NamedCluster, NodeRecord] {
@@ -176,7 +179,7 @@ function findNode(name: string): [NamedCluster, NodeRecord] {
   const node = record?.nodes.find(({ number }) => name === `${clusterName}-${number}`);
   if (record !== undefined && node !== undefined) return [new NamedCluster(record), node];
   throw new CliError(
-    `there is no node named ${JSON.stringify(name)} on this machine; "${typedCommandAsRoot()} node list" shows the nodes`,
+    `there is no node named ${JSON.stringify(name)} on this machine; "wherry node list" shows the nodes`,
   );
 }
 

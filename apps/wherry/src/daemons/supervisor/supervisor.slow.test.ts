@@ -182,7 +182,10 @@ describe('the supervisor', { timeout: 60_000 }, () => {
 
   test('waits for daemons if it was started manually, and exits when the last one is removed', async () => {
     const args = [programPath('wherry'), 'supervise', `--home=${home}`];
-    const byHand = spawn(process.execPath, args, { stdio: 'ignore' });
+    const byHand = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
+    expect(String(await once(byHand.stderr, 'data'))).toMatch(
+      /^Waiting for daemons to run, because this host does not/,
+    );
     await eventually(() => runningSupervisor(paths)?.pid === byHand.pid);
     await services.ensure(component('kubelet'));
     await running('kubelet');

@@ -40,7 +40,7 @@ export async function upNamed(request: ClusterRequest): Promise<string> {
     return remark;
   });
   await startNodes(cluster, nodes, progress).catch((cause: Error) => {
-    const choices = `Run the command again to continue, or "${typedCommandAsRoot()} down --name ${name}" to remove the cluster`;
+    const choices = `Run the command again to continue, or "wherry down --name ${name}" to remove the cluster`;
     throw new Error(`${cause.message}\n${choices}`, { cause });
   });
   const plane = await cluster.requireControlPlane();

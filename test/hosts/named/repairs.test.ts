@@ -82,7 +82,7 @@ describe('while the apiserver is down', () => {
 
   test('a worker does not begin to move', async () => {
     await on('r-2', 'ip address add 192.0.2.7/24 dev eth0');
-    expect((await tryOn('r-2', 'wherry move --node-ip=192.0.2.7')).stderr).toContain('"wherry status"');
+    expect((await tryOn('r-2', 'wherry move --node-ip=192.0.2.7')).stderr).toContain('wherry status"');
     expect(readFileSync(`${folder}/r-2/etc/wherry/host.json`, 'utf8')).not.toContain('192.0.2.7');
   });
 

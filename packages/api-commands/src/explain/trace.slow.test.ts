@@ -64,12 +64,17 @@ async function startTrace(...args: Parameters<typeof trace>): Promise<{ result: 
 async function traceNew<T extends KubeObject>(resource: Resource<T>, object: T, ...args: string[]) {
   const { result } = await startTrace(`${resource.plural}/${object.metadata.name}`, '--wait', ...args);
   await cluster.client.resource(resource).create(object);
-  return await result;
+  const { err, ...rest } = await result;
+  const [first, ...others] = err.split('\n');
+  expect(first).toBe(
+    `Waiting until ${resource.kind.toLowerCase()} ${object.metadata.name} is created. Press Ctrl+C to stop.`,
+  );
+  return { ...rest, err: others.join('\n') };
 }
 
 test('the story of a new Deployment has exact times, and ends when the Deployment is available', async () => {
   const { code, out, err } = await traceNew(deployments, deployment('web'));
-  expect({ code, err }).toEqual({ code: 0, err: 'Waiting until deployment web is created. Press Ctrl+C to stop.\n' });
+  expect({ code, err }).toEqual({ code: 0, err: '' });
   const [header, ...lines] = out.trimEnd().split('\n');
   expect(header).toBe('TIME (UTC)    TOOK     STEP');
   expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(120);

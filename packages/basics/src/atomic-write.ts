@@ -124,8 +124,8 @@ export async function removeTemporaryFiles(path: string): Promise<void> {
     for (const name of (await readdir(folder)).filter(isTemporaryName))
       if (name.startsWith(temporaryPrefix(path))) await rm(join(folder, name), { force: true });
   } catch (error) {
-    // In a folder such as /tmp, a file can belong to another user.
-    if (!['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+    // In a folder such as /tmp, a file can belong to another user. The write itself reports a missing folder.
+    if (!['EACCES', 'EPERM', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   }
 }
 

@@ -78,7 +78,7 @@ const verbsOfCalls: Readonly<Record<string, string>> = {
 };
 
 const checkPath = 'Check the path';
-const checkPermissions = 'Check the owner and the permissions of the file and of its directories';
+const checkPermissions = 'Choose a path that your user may access, or run the command as its owner';
 const freeSpace = 'Free some space on that disk, and run the command again';
 const checkDisk = 'Check its mount options, and look for errors of the disk with "sudo dmesg"';
 const fileRemedies: Readonly<Record<string, string>> = {

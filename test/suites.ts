@@ -1,5 +1,6 @@
 import { apiSuites } from './suites/api.ts';
 import { clusterSuites } from './suites/cluster.ts';
+import { commandSuites } from './suites/commands.ts';
 import { exampleSuites } from './suites/examples.ts';
 import { hostsSuites } from './suites/hosts.ts';
 import { installSuites } from './suites/install.ts';
@@ -20,6 +21,7 @@ export const suites: readonly Suite[] = [
   ...networkSuites,
   ...simulationSuites,
   ...clusterSuites,
+  ...commandSuites,
   ...hostsSuites,
   ...manualSuites,
   ...installSuites,

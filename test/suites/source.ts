@@ -35,7 +35,7 @@ export const sourceSuites: readonly Suite[] = [
     level: 'quick',
     minutes: 2,
     files:
-      '{apps/*/{src,page}/**,packages/*/src/**,test/{bench,harness,manual,repository,runner}}/!(*.integration|*.slow|*.heap).test.ts',
+      '{apps/*/{src,page}/**,packages/*/src/**,test/{bench,commands/rules,harness,manual,repository,runner}}/!(*.integration|*.slow|*.heap).test.ts',
     covers: ['**'],
     withoutRoot: true,
     workers: '100%',

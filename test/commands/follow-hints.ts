@@ -7,8 +7,10 @@ import {
   type Hint,
   hintsIn,
   judgeArguments,
+  judgeCreationAdvice,
   judgeFollowed,
   judgeLauncher,
+  judgeOfferedFlags,
   judgeRemedies,
 } from './rules/hints.ts';
 import { type Finding, type Outcome, refusalOf } from './rules/outcome.ts';
@@ -30,9 +32,10 @@ export class HintFollower {
   async judge(account: AccountName, line: string, outcome: Outcome): Promise<Finding[]> {
     const original = parseCall(line, commands);
     const isRefused = refusalOf(outcome) !== undefined;
-    const findings: Finding[] = [];
+    const hints = hintsIn(outcome.output);
+    const findings = [...judgeOfferedFlags(original, outcome), ...this.#judgeCreation(original, hints, outcome)];
     const remedies: Hint[] = [];
-    for (const hint of hintsIn(outcome.output)) {
+    for (const hint of hints) {
       const call = parseCall(hint.line, commands);
       const inner = innermostCall(call, commands);
       const repeating = call.name === original.name ? call : inner;
@@ -53,6 +56,13 @@ export class HintFollower {
     // The faults of the first run are reported already.
     again.findings.length = 0;
     return [...findings, ...judgeRemedies(remedies, outcome, again.outcome)];
+  }
+
+  #judgeCreation(original: Call, hints: readonly Hint[], outcome: Outcome): Finding[] {
+    const { clusterName } = this.#terminal.situation;
+    if (clusterName === undefined || original.name in creating) return [];
+    const advisesCreation = hints.some(({ line }) => parseCall(line, commands).name in creating);
+    return advisesCreation ? judgeCreationAdvice(clusterName, outcome) : [];
   }
 
   #mayType(account: AccountName, hint: Hint, call: Call, isRefused: boolean): boolean {

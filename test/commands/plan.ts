@@ -15,7 +15,7 @@ export const examples: readonly string[] = commands.flatMap((command) => command
 
 /**
  * Returns the steps of a situation: first the ordinary commands, then those that create a cluster, then the destructive
- * ones. The user goes first, so that the user meets the cluster before root has changed it.
+ * ones. In each phase the user goes first, and so meets the cluster before root has changed it.
  * @param only the start of the names of the wanted commands
  */
 export function plan(only = ''): Step[] {
@@ -26,11 +26,10 @@ export function plan(only = ''): Step[] {
   const creates = ordered(Object.keys(creating));
   const destroys = ordered(destructive);
   const ordinary = lines.filter((line) => !creates.includes(line) && !destroys.includes(line));
-  const asRoot = [...ordinary, ...creates, ...destroys].filter((line) => !startsWithOneOf(line, tooLarge));
-  return [
-    ...[...ordinary, ...creates, ...destroys].map((line): Step => ({ account: 'user', line })),
-    ...asRoot.map((line): Step => ({ account: 'root', line })),
-  ];
+  return [ordinary, creates, destroys].flatMap((phase): Step[] => [
+    ...phase.map((line) => ({ account: 'user' as const, line })),
+    ...phase.filter((line) => !startsWithOneOf(line, tooLarge)).map((line) => ({ account: 'root' as const, line })),
+  ]);
 }
 
 export function reachesOutside(line: string): boolean {

@@ -1,5 +1,4 @@
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { getSystemErrorMap } from 'node:util';
 import { checkoutRoot } from '../harness/programs.ts';
 import { waitMs } from '../harness/wait.ts';
 import { type AccountName, type Limits, startLine } from './accounts.ts';
@@ -17,11 +16,11 @@ export interface Situation {
   readonly hasRealCluster: boolean;
   /** The kubeconfig with which the suite lists objects. */
   readonly kubeconfig?: string;
+  /** The name of a named cluster. */
+  readonly clusterName?: string;
   /** Variables for both accounts. */
   readonly env?: NodeJS.ProcessEnv;
 }
-
-const systemErrorCodes = new Set([...Array.from(getSystemErrorMap().values(), ([code]) => code), 'ENOTFOUND']);
 
 /** Types lines in one situation. It judges the output and the leftovers of each, and writes a transcript to .reports. */
 export class Terminal {
@@ -53,7 +52,7 @@ export class Terminal {
       for (const path of added) if (this.#traces.files.has(path) && !before.files.has(path)) remove(path);
       this.#traces = await readTraces(this.situation.kubeconfig);
     }
-    const findings = [...judgeOutcome(outcome, systemErrorCodes), ...leftovers];
+    const findings = [...judgeOutcome(outcome), ...leftovers];
     const run = { account, line, output: outcome.output, findings, outcome };
     this.runs.push(run);
     return run;
@@ -71,8 +70,9 @@ export class Terminal {
 }
 
 function limitsOf(line: string): Limits {
-  const { name } = innermostCall(parseCall(line, commands), commands);
-  if (untilInterrupted.includes(name)) return { totalMs: waitMs / 4, afterFirstOutputMs: 500 };
+  const { name, args } = innermostCall(parseCall(line, commands), commands);
+  const watches = args.some((word) => ['-w', '--watch', '--follow'].includes(word));
+  if (watches || untilInterrupted.includes(name)) return { totalMs: waitMs / 4, afterFirstOutputMs: 500 };
   // An interrupted change would spoil the situation for the commands after it.
   return { totalMs: destructive.includes(name) || name in creating ? waitMs * 3 : waitMs / 2 };
 }

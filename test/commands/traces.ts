@@ -28,7 +28,11 @@ const resources = [
   api.clusterRoleBindings,
   api.storageClasses,
 ];
-const caches = /\/\.(cache(\/wherry(\/compile.*)?)?|npm(\/.*)?)$/;
+const ignoredFiles = [
+  /\/\.(cache(\/wherry(\/compile)?)?|npm(\/.*)?)$/,
+  // The supervisor maintains its host and makes backups at any time.
+  /^\/(run|var\/log)\/wherry\/|^\/var\/lib\/wherry\/backups$|^\/(etc|var)\/.*\.tmp$/,
+];
 /** Controllers create these objects in each namespace. */
 const createdByCluster = ['default', 'kube-root-ca.crt'];
 
@@ -46,7 +50,7 @@ export function addedTraces(before: Traces, after: Traces): string[] {
   });
 }
 
-/** The daemons write below /var/lib and /run all the time, so only the names on the first levels count there. */
+/** The daemons write below /var and /run all the time, so only the names on the first level count there. */
 async function readFiles(): Promise<Map<string, string>> {
   const withTimes = ['-name', 'compile', '-prune', '-o', '-type', 'f', '-printf', '%p\t%T@\n', '-o', '-print'];
   const state = globSync('/{var/lib,var/log,run}/wherry*');
@@ -55,7 +59,8 @@ async function readFiles(): Promise<Map<string, string>> {
     state.length === 0 ? { stdout: '' } : run('find', [...state, '-maxdepth', '1']),
   ]);
   const rows = results.flatMap(({ stdout }) => stdout.split('\n')).map((line) => line.split('\t'));
-  return new Map(rows.flatMap(([path = '', time = '']) => (path === '' || caches.test(path) ? [] : [[path, time]])));
+  const counts = (path: string): boolean => path !== '' && !ignoredFiles.some((pattern) => pattern.test(path));
+  return new Map(rows.map(([path = '', time = '']) => [path, time] as const).filter(([path]) => counts(path)));
 }
 
 /** A process that outlives its command becomes a child of process 1. So do the shims of containers. */

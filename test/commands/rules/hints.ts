@@ -71,6 +71,20 @@ export function judgeRemedies(remedies: readonly Hint[], original: Outcome, agai
   return [{ rule: 'hint leads back', evidence: `after ${lines}, again: ${summaryOf(again)}` }];
 }
 
+/** Judges the flags that a refusal offers on lines of their own. */
+export function judgeOfferedFlags({ flags }: Call, outcome: Outcome): Finding[] {
+  const offered = refusalOf(outcome)?.match(/(?<=^ +['"]?--)[\w-]+/gm) ?? [];
+  return offered
+    .filter((name) => !(name in flags))
+    .map((name) => ({ rule: 'hint cannot be started', evidence: `the command has no flag --${name}` }));
+}
+
+/** Judges a refusal that advises creating a cluster, while the named cluster `name` exists. */
+export function judgeCreationAdvice(name: string, outcome: Outcome): Finding[] {
+  if (refusalOf(outcome) === undefined || new RegExp(`(?<!/)\\b${name}\\b`).test(outcome.output)) return [];
+  return [{ rule: 'hint ignores the cluster', evidence: summaryOf(outcome) }];
+}
+
 export function asksForHelp({ name, args }: Call): boolean {
   return name === 'help' || args.includes('--help') || args.includes('-h');
 }

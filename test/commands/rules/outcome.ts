@@ -1,3 +1,5 @@
+import { getSystemErrorMap } from 'node:util';
+
 /** The result of one command line. */
 export interface Outcome {
   /** Undefined if a signal has ended the command. */
@@ -19,15 +21,16 @@ export interface Finding {
     | 'silent hang'
     | 'ignores Ctrl+C'
     | 'leaves something behind'
-    | 'invalid example'
     | 'hint drops an argument'
     | 'hint cannot be started'
     | 'hint leads back'
-    | 'hint lacks sudo';
+    | 'hint lacks sudo'
+    | 'hint ignores the cluster';
   /** One line that shows the fault. */
   readonly evidence: string;
 }
 
+const systemErrorCodes = new Set([...Array.from(getSystemErrorMap().values(), ([code]) => code), 'ENOTFOUND']);
 const javaScriptError = new RegExp(
   [
     String.raw`\b(Type|Reference|Range|Syntax|Aggregate|Assertion|Abort)Error\b`,
@@ -41,7 +44,7 @@ const javaScriptError = new RegExp(
 );
 
 /** Returns the faults that the output and the end of a command show. */
-export function judgeOutcome({ output, end, wasSilent }: Outcome, systemErrorCodes: ReadonlySet<string>): Finding[] {
+export function judgeOutcome({ output, end, wasSilent }: Outcome): Finding[] {
   const lines = output.split('\n');
   const findings: Finding[] = [];
   const fromJavaScript = lines.find((line) => javaScriptError.test(line));
@@ -68,5 +71,7 @@ export function judgeLeftovers(outcome: Outcome, added: readonly string[]): Find
 
 /** Returns the first line of the error, or else of the output. */
 export function summaryOf(outcome: Outcome): string {
-  return (refusalOf(outcome) ?? outcome.output.trim()).split('\n')[0] ?? '';
+  const text = refusalOf(outcome) ?? outcome.output.trim();
+  // A list of errors begins on the second line.
+  return text.replace(/^error:\s+/, 'error: ').split('\n')[0] ?? '';
 }

@@ -1,10 +1,15 @@
+import { mkdirSync } from 'node:fs';
 import process from 'node:process';
-import { bool, CliError, type CommandSpec, defineCommand, duration, string } from '@wherry/command-line';
+import { bool, CliError, type CommandSpec, duration, string } from '@wherry/command-line';
 import { livenessTimeoutMs } from '../../daemons/supervisor/liveness-monitor.ts';
+import { hasCluster } from '../../host/find-clusters.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { daemonEnvironment, supervisorCommandLine } from '../../host/processes/processes.ts';
+import { noArguments } from '../flags.ts';
+import { defineClusterCommand } from '../needs/define.ts';
+import { noHostCluster } from '../needs/refusals.ts';
 
-export const superviseCommand: CommandSpec = defineCommand({
+export const superviseCommand: CommandSpec = defineClusterCommand({
   name: 'supervise',
   summary: 'Run the daemons of this host and restart them when they fail, on hosts without systemd',
   usage: '[flags]',
@@ -27,11 +32,23 @@ supervisor is killed, the daemons keep running, and the next supervisor takes th
     'network-of': string('Only restore the rules of this machine for a named cluster', '', { hidden: true }),
     'exit-when-empty': bool('Exit if there are no daemons to run at the start', false, { hidden: true }),
   },
-  run: async ({ flags }) => {
+  needs: ({ flags }) => [flags.home === '' ? 'root' : 'host-files'],
+  checkArguments: noArguments,
+  run: async (invocation) => {
+    const { flags, err } = invocation;
+    const paths = clusterPaths(flags.home || undefined);
+    const exitsWhenEmpty = flags['exit-when-empty'] || flags['only-hanging'];
+    // The supervisor would end with a stack trace.
+    mkdirSync(paths.run, { recursive: true });
+    // An init system may start the supervisor before the host has joined.
+    if (!hasCluster(paths) && !exitsWhenEmpty && flags['network-of'] === '') {
+      const { message } = noHostCluster(invocation, paths, (name) => ['up', '--name', name]);
+      err(`Waiting for daemons to run, because ${message}\nPress Ctrl+C to stop.\n`);
+    }
     const command = supervisorCommandLine(
-      clusterPaths(flags.home || undefined),
+      paths,
       `--liveness-timeout-ms=${flags['liveness-timeout']}`,
-      ...(flags['exit-when-empty'] || flags['only-hanging'] ? ['--exit-when-empty'] : []),
+      ...(exitsWhenEmpty ? ['--exit-when-empty'] : []),
       ...(flags['network-of'] === '' ? [] : [`--network-of=${flags['network-of']}`]),
     );
     if (process.execve === undefined) throw new CliError('wherry supervise needs Linux');

@@ -1,4 +1,4 @@
-import type { AccountName } from './accounts.ts';
+import { type AccountName, homeOf } from './accounts.ts';
 import { creating, destructive } from './exceptions.ts';
 import { commands, reachesOutside } from './plan.ts';
 import { type Call, hasPlaceholder, innermostCall, parseCall } from './rules/command-line.ts';
@@ -30,7 +30,8 @@ export class HintFollower {
   }
 
   async judge(account: AccountName, line: string, outcome: Outcome): Promise<Finding[]> {
-    const original = parseCall(line, commands);
+    // A hint repeats the arguments as the shell has expanded them.
+    const original = parseCall(line.replaceAll(' ~/', ` ${homeOf(account)}/`), commands);
     const isRefused = refusalOf(outcome) !== undefined;
     const hints = hintsIn(outcome.output);
     const findings = [...judgeOfferedFlags(original, outcome), ...this.#judgeCreation(original, hints, outcome)];

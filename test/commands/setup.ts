@@ -41,6 +41,8 @@ async function createAccounts(): Promise<void> {
   await ok('useradd', ['--no-create-home', '--no-log-init', `--home-dir=${homeOf('user')}`, userName]);
   const rules = [
     'Defaults env_reset',
+    // Without this variable, `settings edit` would wait in vi.
+    'Defaults env_keep=EDITOR',
     'Defaults secure_path="/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"',
     `root, ${userName} ALL=(ALL) NOPASSWD: ALL`,
   ];

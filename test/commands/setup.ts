@@ -33,7 +33,7 @@ async function pack(): Promise<string> {
 }
 
 async function createAccounts(): Promise<void> {
-  // sudo takes root's HOME from this file, and /root belongs to the host of the sandbox.
+  // sudo takes root's HOME from this file.
   const passwd = readFileSync('/etc/passwd', 'utf8');
   writeFileSync('/etc/passwd', passwd.replace(/^(root:(?:[^:]*:){4})[^:]*/m, `$1${homeOf('root')}`));
   // The sandbox has no /etc/shadow, without which PAM rejects all accounts.

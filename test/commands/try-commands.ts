@@ -39,7 +39,7 @@ export async function tryCommands(situation: Situation, cluster?: Cluster): Prom
 
   try {
     if (cluster) await mustSucceed('user', `${sudo} ${cluster.create}`);
-    for (const { account, line } of plan(process.env['WHERRY_COMMAND'])) {
+    for (const { account, line } of plan(process.env['WHERRY_ONLY'])) {
       const { name } = parseCall(line, commands);
       // Without a cluster, the situation `up` begins with this very line.
       if (account === 'root' && name === 'up' && situation.kubeconfig === undefined) continue;

@@ -56,7 +56,8 @@ test('the errors of connections and programs name their target', async () => {
   expect(await sentenceOf(() => once(connect('/missing/a.sock'), 'connect'))).toBe(
     'cannot connect to /missing/a.sock: no such file or directory',
   );
-  expect(await sentenceOf(() => execFileSync('no-such-program'))).toBe(
+  const program = 'no-such-program';
+  expect(await sentenceOf(() => execFileSync(program))).toBe(
     'the program no-such-program was not found. Install it, or add its directory to the PATH',
   );
   expect(describeSystemErrors('getaddrinfo ENOTFOUND a.test')).toMatch(/^cannot resolve a\.test: no such host\. Check/);

@@ -26,10 +26,17 @@ export const manualSuites: readonly Suite[] = [
     programs: [...etcd, 'prometheus', 'traefik'],
   },
   {
+    name: 'manual-inline',
+    level: 'all',
+    minutes: 4,
+    files: 'test/manual/run/inline-commands.test.ts',
+    covers: ['README.md', 'apps/wherry/src/commands', 'apps/{playground,site}'],
+  },
+  {
     name: 'manual-hosts',
     level: 'all',
     minutes: 5,
-    files: 'test/manual/run/!(one-machine).test.ts',
+    files: 'test/manual/run/{compose,several-hosts}.test.ts',
     covers: ['docs', 'deploy/docker'],
     isBundled: true,
     programs: compose,

@@ -25,6 +25,8 @@ export interface Block {
   readonly repeats?: true;
   /** The time that must pass before the block, for commands that read the clock. */
   readonly delayMs?: number;
+  /** The last command runs until Ctrl+C. The reader waits for this text first, or else for the block's output. */
+  readonly interrupt?: { readonly after: string | undefined };
   /** The heading above the block. */
   readonly section: string;
   /** The text block directly after the commands. */
@@ -62,11 +64,13 @@ const otherTerminal = '<!-- in another terminal -->';
 const shownThere = '<!-- the other terminal shows -->';
 const repeats = '<!-- repeat until it matches -->';
 const later = /^<!-- (\d+) seconds later -->$/;
+const interrupt = /^<!-- Ctrl\+C after (?:the output|"(.+)") -->$/;
 const patternComment = /^<!-- pattern(?:, show (\d+) lines)?\n(.*)\n-->$/s;
 
 /** Whether a comment is one of those that set how a block runs. */
 export function isMark(comment: string): boolean {
-  return markOf(comment) !== undefined || [shownThere, repeats].includes(comment) || later.test(comment);
+  if (markOf(comment) !== undefined || [shownThere, repeats].includes(comment)) return true;
+  return later.test(comment) || interrupt.test(comment);
 }
 
 /** Reads a page of this checkout, such as docs/install.md. */
@@ -125,11 +129,13 @@ function readOutput({ text: shown, line, lastLine }: Fence, next: Element | unde
   return { shown, pattern, maxLines, line, lastLine: next.lastLine };
 }
 
-function marksOf(comments: readonly string[]): Pick<Block, 'mark' | 'repeats' | 'delayMs'> {
+function marksOf(comments: readonly string[]): Pick<Block, 'mark' | 'repeats' | 'delayMs' | 'interrupt'> {
   const [seconds] = comments.flatMap((comment) => later.exec(comment)?.[1] ?? []);
   const mark = comments.map(markOf).find((found) => found !== undefined) ?? { kind: 'run' };
+  const interruption = comments.map((comment) => interrupt.exec(comment)).find((found) => found !== null);
   return {
     mark,
+    ...(interruption !== undefined && { interrupt: { after: interruption[1] } }),
     ...(comments.includes(repeats) && { repeats: true }),
     ...(seconds !== undefined && { delayMs: Number(seconds) * 1_000 }),
   };

@@ -2,11 +2,13 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { retry } from '@wherry/basics';
+import { poll, retry } from '@wherry/basics';
 import { type Block, type Output, parsePage } from './markdown.ts';
 import { type Recording, recordIfAsked } from './record-output.ts';
 import { PageShell, type Reader } from './shell.ts';
 import { missingLine } from './shown-output.ts';
+import { type Situation, situationOf } from './situations.ts';
+import type { Terminal } from './terminal.ts';
 
 /** Images and upgrades of several hosts take long on a busy machine. */
 const blockTimeoutMs = 900_000;
@@ -18,7 +20,9 @@ export interface PageOptions {
   reader: (host: string | undefined) => Reader;
   /** Whether to run a block; by default, all are run. */
   includes?: (block: Block) => boolean;
-  /** The time in which a repeated block, or another terminal, must show the text of the page. */
+  /** Runs the blocks that need this situation (situations.ts). By default, those that need none are run. */
+  situation?: Situation;
+  /** The time in which a repeated block or another terminal must show the text of the page, or stop after Ctrl+C. */
   waitMs?: number;
 }
 
@@ -37,14 +41,26 @@ export async function runPage(file: string, options: PageOptions): Promise<void>
     shells.set(name, shell);
     return shell;
   };
+  const waitMs = options.waitMs ?? defaultWaitMs;
   const recordings: Recording[] = [];
+  const untilTheEnd: { where: string; terminal: Terminal }[] = [];
   try {
     for (const block of blocks) {
       if (block.language !== 'sh' || block.mark.kind === 'not-run') continue;
-      if (options.includes?.(block) === false) continue;
+      if (situationOf(file, block) !== options.situation || options.includes?.(block) === false) continue;
       const where = `${file}:${block.line}:\n${block.text}`;
-      recordings.push(...(await runBlock(where, block, shellOf(block), options.waitMs ?? defaultWaitMs)));
+      const shell = shellOf(block);
+      await sleep(block.delayMs ?? 0);
+      if (block.interrupt === undefined) recordings.push(...(await runBlock(where, block, shell, waitMs)));
+      else {
+        const terminal = shell.start(block.text);
+        recordings.push(...(await waitUntilReady(where, block, terminal, waitMs)));
+        if (block.mark.kind === 'other-terminal') untilTheEnd.push({ where, terminal });
+        else await pressControlC(where, terminal, waitMs);
+      }
+      recordings.push(...(await readOtherTerminals(where, block, shell, waitMs)));
     }
+    for (const { where, terminal } of untilTheEnd.toReversed()) await pressControlC(where, terminal, waitMs);
     recordIfAsked(file, recordings);
   } finally {
     for (const shell of shells.values()) shell.end();
@@ -54,14 +70,40 @@ export async function runPage(file: string, options: PageOptions): Promise<void>
 
 /** @param where the beginning of error messages */
 async function runBlock(where: string, block: Block, shell: PageShell, waitMs: number): Promise<Recording[]> {
-  const recordings: Recording[] = [];
-  await sleep(block.delayMs ?? 0);
-  if (block.mark.kind === 'other-terminal') shell.start(block.text);
-  else {
-    const timeoutMs = block.repeats ? waitMs : 0;
-    const printed = await retry(() => runCommands(where, block, shell), { timeoutMs, intervalMs: pollMs });
-    if (block.output !== undefined) recordings.push({ output: block.output, printed });
+  if (block.mark.kind === 'other-terminal') {
+    shell.start(block.text);
+    return [];
   }
+  const timeoutMs = block.repeats ? waitMs : 0;
+  const printed = await retry(() => runCommands(where, block, shell), { timeoutMs, intervalMs: pollMs });
+  return block.output === undefined ? [] : [{ output: block.output, printed }];
+}
+
+/** Waits until a block that ends with Ctrl+C has printed the text of its mark, and its output. */
+async function waitUntilReady(where: string, block: Block, terminal: Terminal, waitMs: number): Promise<Recording[]> {
+  const { output } = block;
+  const text = block.interrupt?.after ?? '';
+  if (text === '' && output === undefined) throw new Error(`${where}\n--- the page shows no output to wait for`);
+  const missingText = (): string | undefined => {
+    const { printed } = terminal;
+    if (!printed.includes(text)) return text;
+    return output === undefined ? undefined : missingLine(output.pattern, printed);
+  };
+  const isOver = (): true | undefined => terminal.end !== undefined || missingText() === undefined || undefined;
+  await poll(isOver, { timeoutMs: waitMs, intervalMs: pollMs });
+  if (terminal.end !== undefined) throw mismatch(where, `ended with ${terminal.end} before Ctrl+C`, terminal.printed);
+  const missing = missingText();
+  if (missing !== undefined) throw mismatch(where, `the output lacks a text of the page: ${missing}`, terminal.printed);
+  return output === undefined ? [] : [{ output, printed: terminal.printed }];
+}
+
+async function pressControlC(where: string, terminal: Terminal, waitMs: number): Promise<void> {
+  const problem = await terminal.interrupt(waitMs);
+  if (problem !== undefined) throw mismatch(where, problem, terminal.printed);
+}
+
+async function readOtherTerminals(where: string, block: Block, shell: PageShell, waitMs: number): Promise<Recording[]> {
+  const recordings: Recording[] = [];
   for (const output of block.shownElsewhere ?? []) {
     const read = (): string => readOtherTerminal(where, output, shell);
     recordings.push({ output, printed: await retry(read, { timeoutMs: waitMs, intervalMs: pollMs }) });

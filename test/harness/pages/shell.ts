@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { poll } from '@wherry/basics';
+import { Terminal } from './terminal.ts';
 
 export interface Outcome {
   code: number;
@@ -27,7 +28,7 @@ export class PageShell {
   readonly #dir: string;
   readonly #shell: ChildProcess;
   readonly #reader: Reader;
-  readonly #others: { child: ChildProcess; file: string }[] = [];
+  readonly #others: Terminal[] = [];
   #count = 0;
   #exited: number | undefined;
 
@@ -63,30 +64,22 @@ export class PageShell {
   }
 
   /** Starts a block in a separate terminal. */
-  start(text: string): void {
+  start(text: string): Terminal {
     const { block, out } = this.#files(text);
-    const { cwd, environment, enter } = this.#reader;
-    const source = `source ${block} > ${out} 2>&1 < /dev/null`;
-    const [program, ...args] = [...enter, 'bash', '--noprofile', '--norc', '-c', source];
-    const child = spawn(program, args, {
-      cwd,
-      env: environment,
-      stdio: 'ignore',
-      detached: true,
-    });
-    this.#others.push({ child, file: out });
+    const terminal = new Terminal(block, out, this.#reader);
+    this.#others.push(terminal);
+    return terminal;
   }
 
   /** Returns the output of each of the other terminals so far. */
   printedElsewhere(): string[] {
-    return this.#others.map(({ file }) => readIfPresent(file));
+    return this.#others.map(({ printed }) => printed);
   }
 
   end(): void {
-    for (const child of [this.#shell, ...this.#others.map((other) => other.child)]) {
-      if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) continue;
-      process.kill(-child.pid, 'SIGKILL');
-    }
+    for (const terminal of this.#others) terminal.close();
+    const { pid, exitCode, signalCode } = this.#shell;
+    if (pid !== undefined && exitCode === null && signalCode === null) process.kill(-pid, 'SIGKILL');
   }
 
   #files(text: string): { block: string; out: string; done: string } {

@@ -66,7 +66,9 @@ export class PageShell {
   /** Starts a block in a separate terminal. */
   start(text: string): Terminal {
     const { block, out } = this.#files(text);
-    const terminal = new Terminal(block, out, this.#reader);
+    const { cwd, environment: env, enter } = this.#reader;
+    const source = `set -e; source ${block} > ${out} 2>&1 < /dev/null`;
+    const terminal = new Terminal([...enter, 'bash', '--noprofile', '--norc', '-c', source], out, { cwd, env });
     this.#others.push(terminal);
     return terminal;
   }

@@ -1,23 +1,21 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { poll } from '@wherry/basics';
 import { readFileIfExists } from '../../../apps/wherry/src/host/processes/proc.ts';
-import type { Reader } from './shell.ts';
 
 /** A command may handle Ctrl+C as a normal end, report it as shells do, or be ended by the signal. */
 const cleanEnds: readonly (number | string)[] = [0, 130, 'SIGINT'];
 /** An error message, a stack trace, or an error in the log of a daemon or of kubectl. */
-const errorLine = /^(?:error\b|\w*Error\b|\s+at .+:\d+:\d+\)?$|E\d{4} |.*"level":"(?:error|fatal)").*/m;
+const errorLine = /^(?:error\b|\w*Error\b|\s+at .+:\d+:\d+\)?$|E\d{4} |.*"level":[56]0,).*/m;
 
 /** A separate terminal, which runs one block in its own process group. */
 export class Terminal {
   readonly #shell: ChildProcess;
   readonly #outputFile: string;
 
-  constructor(blockFile: string, outputFile: string, { cwd, environment, enter }: Reader) {
-    const source = `set -e; source ${blockFile} > ${outputFile} 2>&1 < /dev/null`;
-    const [program, ...args] = [...enter, 'bash', '--noprofile', '--norc', '-c', source];
-    this.#shell = spawn(program, args, { cwd, env: environment, stdio: 'ignore', detached: true });
+  /** @param command the shell that runs the block, and writes its output to the file */
+  constructor([program, ...args]: readonly string[], outputFile: string, options: Pick<SpawnOptions, 'cwd' | 'env'>) {
+    this.#shell = spawn(program!, args, { ...options, stdio: 'ignore', detached: true });
     this.#outputFile = outputFile;
   }
 

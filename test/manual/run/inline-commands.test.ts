@@ -21,7 +21,7 @@ const notRun: Readonly<Record<string, string>> = {
 /** These only name a command that needs arguments. */
 const needArguments = ['wherry hosts apply', 'wherry check-operator', 'wherry image load'];
 /** The exit codes of the commands that report findings with them. The demo has a single node. */
-const exitCodes: Readonly<Record<string, number>> = { 'wherry rehearse': 1 };
+const exitCodes: Readonly<Record<string, number>> = { 'wherry rehearse': 2 };
 /** A command that runs until Ctrl+C announces that. */
 const announcement = /Ctrl[+-]C/;
 const timeoutMs = 600_000;

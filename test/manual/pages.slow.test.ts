@@ -6,6 +6,7 @@ import { flagsOf } from './command-flags.ts';
 import { lintBlock } from './lint.ts';
 import { anchorsOf } from '../harness/pages/elements.ts';
 import { isMark, type Page, readPage } from '../harness/pages/markdown.ts';
+import { situationOf, situations } from '../harness/pages/situations.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -117,16 +118,26 @@ test('all comments about running blocks are valid', () => {
 
 test('a test runs every page with commands', () => {
   const tests = globSync(
-    'test/{examples,manual/run,manual/gitops,manual/first-week,manual/migration,hosts/named,cluster/tracing,cluster/check-operator,cluster/rehearse}/*.test.ts',
+    'test/{examples,manual/run,manual/gitops,manual/first-week,manual/migration,manual/store,hosts/named,cluster/tracing,cluster/check-operator,cluster/rehearse}/*.test.ts',
     { cwd: root },
   )
     .map(read)
     .join('');
   const forgotten = manual.filter((path) => {
     const commands = pageAt(path).blocks.filter(({ language, mark }) => language === 'sh' && mark.kind !== 'not-run');
-    return commands.length > 0 && !tests.includes(`'${path}'`);
+    const withPage = commands.filter((block) => situationOf(join(root, path), block) === undefined);
+    return withPage.length > 0 && !tests.includes(`'${path}'`);
   });
   expect(forgotten).toEqual([]);
+});
+
+test.each(Object.entries(situations))('a test runs the situation %s, whose texts all select blocks', (name, texts) => {
+  expect(read(`test/manual/situations/${name}.test.ts`)).toContain('expect(story.leftOut()).toEqual([])');
+  const unused = Object.entries<readonly string[]>(texts).flatMap(([path, parts]) => {
+    const commands = pageAt(path).blocks.filter(({ language, mark }) => language === 'sh' && mark.kind !== 'not-run');
+    return parts.filter((part) => !commands.some(({ text }) => text.includes(part))).map((part) => `${path}: ${part}`);
+  });
+  expect(unused).toEqual([]);
 });
 
 test('the table of versions has the commits that the tests upgrade from', () => {

@@ -1,5 +1,7 @@
-import { compose, etcd } from './presets.ts';
+import { compose, etcd, pythonModule } from './presets.ts';
 import type { Suite } from './suite.ts';
+
+const ssh = ['ssh:openssh-client', 'sshd', 'sudo'];
 
 /** The suites of test/manual. */
 export const manualSuites: readonly Suite[] = [
@@ -41,6 +43,19 @@ export const manualSuites: readonly Suite[] = [
     isBundled: true,
     programs: compose,
   },
+  situation('no-cluster', 4, ['helm', pythonModule('kubernetes', 'kubernetes')]),
+  situation('one-host', 7, ['sudo', 'traefik', 'pebble', 'bind']),
+  situation('volumes', 3, ['sudo', 'postgres']),
+  situation('workers', 8, [...ssh, 'busybox', 'restic', 'ntfy', 'rsyslogd:rsyslog']),
+  situation('control-planes', 8, ssh),
+  situation('new-clusters', 6, [
+    ...ssh,
+    'docker-registry',
+    'wg:wireguard-tools',
+    'wireguard-go',
+    'containerd-1.7',
+    'cni-plugins',
+  ]),
   {
     name: 'first-week',
     level: 'all',
@@ -99,3 +114,9 @@ export const manualSuites: readonly Suite[] = [
     programs: ['argocd'],
   },
 ];
+
+/** Returns the suite for a file of test/manual/situations. */
+function situation(name: string, minutes: number, programs: readonly string[]): Suite {
+  const files = `test/manual/situations/${name}.test.ts`;
+  return { name: `manual-${name}`, level: 'all', minutes, files, covers: ['docs'], programs };
+}

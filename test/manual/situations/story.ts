@@ -4,10 +4,7 @@ import { runPage } from '../../harness/pages/run-page.ts';
 import type { Reader } from '../../harness/pages/shell.ts';
 import { type Situation, situationOf, situations } from '../../harness/pages/situations.ts';
 import { checkoutRoot } from '../../harness/programs.ts';
-import { ok } from '../../harness/run.ts';
-
-const timeoutMs = 600_000;
-const waitMs = 180_000;
+import { waitMs } from '../../harness/wait.ts';
 
 interface Options {
   /** Selects the blocks that contain this text. By default, all that need the situation are run. */
@@ -70,10 +67,4 @@ export class Story {
     const commands = readPage(page).blocks.filter(({ language, mark }) => language === 'sh' && mark.kind !== 'not-run');
     return commands.filter((block) => situationOf(join(checkoutRoot, page), block) === this.#situation);
   }
-}
-
-/** Runs commands that no page shows, to create a situation or to check a result. Returns their output. */
-export async function type({ cwd, environment, enter }: Reader, commands: string, input = ''): Promise<string> {
-  const [program, ...args] = [...enter, 'bash', '--norc', '-eo', 'pipefail', '-c', commands];
-  return (await ok(program, args, { cwd, env: environment, input, timeoutMs })).trim();
 }

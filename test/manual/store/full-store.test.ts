@@ -1,5 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { configMaps, namespaces, pods, secrets, serviceAccounts } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { assert, expect, test } from 'vitest';
@@ -58,7 +59,7 @@ test('a store that was filled until it refused starts three times, and works aga
 
   // The controller-manager has never run, so it must win its election on the full store.
   await plane.startControllerManager();
-  const file = `${checkoutRoot}docs/full-store.md`;
+  const file = join(checkoutRoot, 'docs/full-store.md');
   const page = parsePage(readFileSync(file, 'utf8'));
   const steps = page.blocks.filter(({ section }) => section === 'Make room');
   expect(steps).toHaveLength(2);

@@ -30,7 +30,7 @@ export const manualSuites: readonly Suite[] = [
   {
     name: 'manual-inline',
     level: 'all',
-    minutes: 4,
+    minutes: 2,
     files: 'test/manual/run/inline-commands.test.ts',
     covers: ['README.md', 'apps/wherry/src/commands', 'apps/{playground,site}'],
   },
@@ -43,12 +43,12 @@ export const manualSuites: readonly Suite[] = [
     isBundled: true,
     programs: compose,
   },
-  situation('no-cluster', 4, ['helm', pythonModule('kubernetes', 'kubernetes')]),
+  situation('no-cluster', 5, ['helm', pythonModule('kubernetes', 'kubernetes')]),
   situation('one-host', 7, ['sudo', 'traefik', 'pebble', 'bind']),
-  situation('volumes', 3, ['sudo', 'postgres']),
+  situation('volumes', 2, ['sudo', 'postgres']),
   situation('workers', 8, [...ssh, 'busybox', 'restic', 'ntfy', 'rsyslogd:rsyslog']),
   situation('control-planes', 8, ssh),
-  situation('new-clusters', 6, [
+  situation('new-clusters', 4, [
     ...ssh,
     'docker-registry',
     'wg:wireguard-tools',

@@ -1,6 +1,6 @@
 // The blocks that need no real node.
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { startCluster } from '@wherry/standalone';
 import { expect, onTestFinished, test } from 'vitest';
 import { exampleLesson } from '../../harness/example-lesson.ts';
@@ -27,7 +27,9 @@ test('docs/lessons.md works with the lesson that it shows', async () => {
 
 test('docs/play.md starts a cluster in a project with the npm package', async () => {
   const clone = await (installed ??= installedClone());
-  const project = { ...here, cwd: newFolder() };
+  // The package needs Node 24 on the PATH.
+  const PATH = `${dirname(process.execPath)}:${here.environment['PATH']}`;
+  const project = withVariables({ ...here, cwd: newFolder() }, { PATH });
   // npm would download the package's only dependency.
   await type(
     project,

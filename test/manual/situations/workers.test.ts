@@ -42,10 +42,10 @@ test('docs/install.md installs the tarball on an empty host', async () => {
 });
 
 test('docs/dashboard.md opens the dashboard over SSH', async () => {
-  // ssh reads Ctrl+C as a key of its terminal, and sends it to the host.
+  // ssh reads Ctrl+C as a key of its terminal, and sends it to the host. It reports the signal there as exit code 255.
   const keys = `trap 'printf "\\003"' INT; sleep infinity & wait || kill $!`;
   const inTerminal = (text: string): string =>
-    `(${keys}) | setsid --wait script --quiet --return --command '${text}' /dev/null`;
+    `(${keys}) | setsid --wait script --quiet --return --command '${text}' /dev/null || test $? = 255`;
   await story.follow('docs/dashboard.md', { ...owner, type: inTerminal }, { values: { 'root@host1': 'host1 sudo' } });
 });
 

@@ -46,7 +46,7 @@ export const manualSuites: readonly Suite[] = [
   situation('no-cluster', 5, ['helm', pythonModule('kubernetes', 'kubernetes')]),
   situation('one-host', 7, ['sudo', 'traefik', 'pebble', 'bind']),
   situation('volumes', 2, ['sudo', 'postgres']),
-  situation('workers', 8, [...ssh, 'busybox', 'restic', 'ntfy', 'rsyslogd:rsyslog']),
+  situation('workers', 6, [...ssh, 'busybox', 'restic', 'ntfy', 'rsyslogd:rsyslog']),
   situation('control-planes', 8, ssh),
   situation('new-clusters', 4, [
     ...ssh,

@@ -1,5 +1,7 @@
-import { compose, etcd } from './presets.ts';
+import { compose, etcd, pythonModule } from './presets.ts';
 import type { Suite } from './suite.ts';
+
+const ssh = ['ssh:openssh-client', 'sshd', 'sudo'];
 
 /** The suites of test/manual. */
 export const manualSuites: readonly Suite[] = [
@@ -26,14 +28,34 @@ export const manualSuites: readonly Suite[] = [
     programs: [...etcd, 'prometheus', 'traefik'],
   },
   {
+    name: 'manual-inline',
+    level: 'all',
+    minutes: 2,
+    files: 'test/manual/run/inline-commands.test.ts',
+    covers: ['README.md', 'apps/wherry/src/commands', 'apps/{playground,site}'],
+  },
+  {
     name: 'manual-hosts',
     level: 'all',
     minutes: 5,
-    files: 'test/manual/run/!(one-machine).test.ts',
+    files: 'test/manual/run/{compose,several-hosts}.test.ts',
     covers: ['docs', 'deploy/docker'],
     isBundled: true,
     programs: compose,
   },
+  situation('no-cluster', 5, ['helm', pythonModule('kubernetes', 'kubernetes')]),
+  situation('one-host', 7, ['sudo', 'traefik', 'pebble', 'bind']),
+  situation('volumes', 2, ['sudo', 'postgres']),
+  situation('workers', 6, [...ssh, 'busybox', 'restic', 'ntfy', 'rsyslogd:rsyslog']),
+  situation('control-planes', 8, ssh),
+  situation('new-clusters', 4, [
+    ...ssh,
+    'docker-registry',
+    'wg:wireguard-tools',
+    'wireguard-go',
+    'containerd-1.7',
+    'cni-plugins',
+  ]),
   {
     name: 'first-week',
     level: 'all',
@@ -92,3 +114,9 @@ export const manualSuites: readonly Suite[] = [
     programs: ['argocd'],
   },
 ];
+
+/** Returns the suite for a file of test/manual/situations. */
+function situation(name: string, minutes: number, programs: readonly string[]): Suite {
+  const files = `test/manual/situations/${name}.test.ts`;
+  return { name: `manual-${name}`, level: 'all', minutes, files, covers: ['docs'], programs };
+}

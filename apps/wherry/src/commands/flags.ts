@@ -32,9 +32,9 @@ export const noArguments: ReturnType<typeof exactArguments> = exactArguments();
  * @param advice how to choose another cluster or host
  */
 export function rejectOtherTarget({ args, session }: Pick<Invocation, 'args' | 'session'>, advice: string): void {
-  const { namespace, context = wherryContext } = session.flags;
+  const { namespace = 'default', context = wherryContext } = session.flags;
   if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}; ${advice}`);
-  if (namespace !== undefined) throw new UsageError(`-n is short for --namespace, which selects no cluster; ${advice}`);
+  if (namespace !== 'default') throw new UsageError(`-n is short for --namespace, which selects no cluster; ${advice}`);
   if (context !== wherryContext) throw new UsageError(`--context selects no cluster for this command; ${advice}`);
 }
 

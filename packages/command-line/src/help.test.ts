@@ -10,6 +10,7 @@ test.each([
   ['bin/wherry', 'run "wherry up" or sudo wherry up', 'run "bin/wherry up" or sudo bin/wherry up'],
   ['sudo wherry', 'run "wherry up" or sudo wherry up', 'run "sudo wherry up" or sudo wherry up'],
   ['sudo bin/wherry', 'sudo wherry up', 'sudo bin/wherry up'],
+  ['sudo env "PATH=$PATH" wherry', 'run "wherry up"', `run 'sudo env "PATH=$PATH" wherry up'`],
   ['npx --offline wherry', 'sudo npx --offline wherry up', 'sudo npx --offline wherry up'],
   ['bin/wherry', `${onNode} up`, `bin/${onNode} up`],
   [onNode, `wherry up, or ${onNode} up`, `${onNode} up, or ${onNode} up`],

@@ -56,8 +56,9 @@ export function withTypedName(text: string, entries: readonly CommandEntry[], { 
     if (!nextWords.includes(next)) return found;
     return typedName.startsWith('sudo ') ? typedName : sudo + typedName;
   };
+  const quoted = typedName.includes('"') ? text.replace(/(?<! of )"(wherry [^"'\n]+)"/g, "'$1'") : text;
   // Some hints have the typed name already, which may contain `wherry`.
-  const parts = text.split(typedName).map((part) => part.replace(name, replace));
+  const parts = quoted.split(typedName).map((part) => part.replace(name, replace));
   return parts.join(typedName);
 }
 

@@ -15,3 +15,8 @@ export function formatSuggestions(suggestions: readonly Suggestion[]): string {
 export function kubectlCommand(): string {
   return isOnPath('kubectl') ? 'kubectl' : typedCommand();
 }
+
+/** Quotes a command for a sentence. A command with sudo can have double quotes itself. */
+export function quotedCommand(command: string): string {
+  return command.includes('"') ? `'${command}'` : `"${command}"`;
+}

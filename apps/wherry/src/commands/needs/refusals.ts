@@ -130,7 +130,7 @@ function waysToCreate(...others: Suggestion[]): string {
   const command = typedCommandAsRoot();
   const ways: Suggestion[] = [
     [`${command} up`, 'on this host alone'],
-    [`${command} init`, 'that other hosts can join'],
+    [`${command} init --install-missing`, 'that other hosts can join'],
   ];
   return formatSuggestions([...others, ...ways]).trimEnd();
 }

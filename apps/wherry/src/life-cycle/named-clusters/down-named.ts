@@ -6,6 +6,7 @@ import { mountPoints, removeIfEmpty } from '../../host/files/mounts.ts';
 import { removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { namedClustersFolder, namedClustersRunFolder } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
+import { quotedCommand } from '../../host/suggestions.ts';
 import { downActions, formatDryRun } from '../remove/dry-run.ts';
 import { formatLeftovers, type Leftovers } from '../remove/volume-data.ts';
 import { fabricOf, removeNetwork } from './cluster-network.ts';
@@ -44,8 +45,8 @@ export async function downNamed({ name, keepData, deleteVolumes }: DownRequest):
     rmSync(join(namedClustersRunFolder, name), { recursive: true, force: true });
     removeFolderIfEmpty(namedClustersRunFolder);
   });
-  if (keepData)
-    return `\nThe data of the cluster is kept. "${typedCommandAsRoot()} up --name ${name}" starts it again.\n`;
+  const start = quotedCommand(`${typedCommandAsRoot()} up --name ${name}`);
+  if (keepData) return `\nThe data of the cluster is kept. ${start} starts it again.\n`;
   const left: Leftovers[] = [];
   await progress.step('data, certificates and logs', async () => {
     forgetCluster(folder);

@@ -5,6 +5,7 @@ import { exportRecordPath, exportRecordsFolder } from '@wherry/host/nfs-export';
 import { claimFileOf, listExportedFolders, listExportedVolumes } from '../../host/files/exported-volumes.ts';
 import { isClaimDirectory } from '../../host/files/local-volumes.ts';
 import { mountPoints, realPathOf, listEntries, removeIfEmpty, isLink, isWithin } from '../../host/files/mounts.ts';
+import { quotedCommand } from '../../host/suggestions.ts';
 
 /** Number of folder levels that are searched for volumes. Deeper volumes are reported by a parent folder. */
 const maxDepth = 4;
@@ -176,7 +177,10 @@ export function formatLeftovers({ volumes, others }: Leftovers, command: string)
   const mounted = volumes.filter(({ isMounted }) => isMounted);
   const kept = volumes.filter(({ isMounted }) => !isMounted);
   return [
-    section(`The data of these volumes is kept. "${command} --delete-volumes" deletes it:`, kept.map(volumeLine)),
+    section(
+      `The data of these volumes is kept. ${quotedCommand(`${command} --delete-volumes`)} deletes it:`,
+      kept.map(volumeLine),
+    ),
     section('A file system is mounted in these volumes, so only you can delete their data:', mounted.map(volumeLine)),
     section('The backups of the cluster are kept. They may contain its keys:', others.filter(isBackup)),
     section(

@@ -8,6 +8,6 @@ const installed = {
 
 /** The suites of test/commands. */
 export const commandSuites: readonly Suite[] = [
-  { name: 'commands', level: 'ci', minutes: 3, files: 'test/commands/*.test.ts', ...installed },
-  { name: 'commands-on-clusters', level: 'all', minutes: 12, files: 'test/commands/clusters/*.test.ts', ...installed },
+  { name: 'commands', level: 'ci', minutes: 2, files: 'test/commands/*.test.ts', ...installed },
+  { name: 'commands-on-clusters', level: 'all', minutes: 10, files: 'test/commands/clusters/*.test.ts', ...installed },
 ];

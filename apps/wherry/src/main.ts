@@ -1,6 +1,6 @@
 import process from 'node:process';
 import { replacementForWherry } from '@wherry/bundle/typed-command';
-import { explainError } from '@wherry/command-line/explain-error';
+import { explainBug, explainOwnError } from '@wherry/command-line/explain-error';
 import { runProgram } from '@wherry/command-line/program';
 import { wherryCommands } from './command-list.ts';
 
@@ -26,7 +26,7 @@ for (const stream of [process.stdout, process.stderr]) {
   });
 }
 process.on('uncaughtException', (error) => {
-  process.stderr.write(explainError(error, 'wherry').text);
+  process.stderr.write('syscall' in Object(error) ? explainOwnError(error) : explainBug(error));
   process.exit(1);
 });
 

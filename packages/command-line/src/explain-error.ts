@@ -50,7 +50,8 @@ export function explainOwnError(error: unknown, flags: Readonly<Record<string, u
 
 const maxFrames = 5;
 
-function explainBug(error: unknown): string {
+/** Returns the message for an exception that no code has expected. */
+export function explainBug(error: unknown): string {
   const stack = error instanceof Error ? (error.stack ?? '') : '';
   const frames = stack.split('\n').filter((line) => /^\s+at /.test(line));
   const details = [`  ${String(error)}`, ...frames.slice(0, maxFrames)].join('\n');

@@ -2,7 +2,7 @@
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
-import { succeeds, unlessFailing } from './expected-errors.ts';
+import { unlessFailing } from './expected-errors.ts';
 import { hostRecords } from './host.ts';
 import { kubeconfigFiles } from './kubeconfigs/kubeconfigs.ts';
 import { type ClusterPaths, namedClustersFolder, namedClustersRunFolder, pathsOnDisk } from './paths.ts';
@@ -42,7 +42,13 @@ export function mayReadHostFiles(paths: ClusterPaths): boolean {
 
 /** Whether no missing permission keeps this user from reading a file. */
 export function mayRead(path: string): boolean {
-  return succeeds(['EACCES'], () => unlessFailing(['ENOENT', 'ENOTDIR'], () => accessSync(path, constants.R_OK)));
+  try {
+    accessSync(path, constants.R_OK);
+    return true;
+  } catch (error) {
+    // The command itself reports a missing or damaged file, if it needs that file.
+    return (error as NodeJS.ErrnoException).code !== 'EACCES';
+  }
 }
 
 /**

@@ -61,9 +61,11 @@ function rejectSingleDash({ argv }: Invocation, flags: Flags): void {
   }
 }
 
+const needsWithSession: readonly Need[] = ['api', 'admin-api', 'joinable-api', 'host-files-or-context'];
+
 /** All commands accept -n, which people also take for the short form of --nodes or --name. */
 function warnOfUnusedNamespace({ session, path, err }: Invocation, needs: readonly Need[]): void {
-  if (session.flags.namespace === undefined || needs.some((need) => /api|context/.test(need))) return;
+  if (session.flags.namespace === undefined || needs.some((need) => needsWithSession.includes(need))) return;
   err(`Warning: -n is short for --namespace, which has no effect on "${path}"\n`);
 }
 

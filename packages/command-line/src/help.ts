@@ -50,12 +50,13 @@ export function commandHelp(spec: CommandSpec, path: string): string {
 export function withTypedName(text: string, entries: readonly CommandEntry[], { typedName }: Io): string {
   if (typedName === undefined) return text;
   const nextWords = ['options', '<command>', '[flags]', ...entries.map(({ name }) => name)];
-  // In `node exec NODE -- wherry`, the name is right as it is. A `cluster of "wherry init"` is nothing to type.
+  // The name stays in `node exec NODE -- wherry`, and in descriptions such as `a cluster of "wherry init"`.
   const name = /(?<![\w./=-]|-- | of ")(sudo )?wherry(?= ([\w<>[\]-]+))/g;
   const replace = (found: string, sudo = '', next = ''): string => {
     if (!nextWords.includes(next)) return found;
     return typedName.startsWith('sudo ') ? typedName : sudo + typedName;
   };
+  // A hint in double quotes gets single ones if the typed name has double quotes itself.
   const quoted = typedName.includes('"') ? text.replace(/(?<! of )"(wherry [^"'\n]+)"/g, "'$1'") : text;
   // Some hints have the typed name already, which may contain `wherry`.
   const parts = quoted.split(typedName).map((part) => part.replace(name, replace));

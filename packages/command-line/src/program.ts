@@ -58,7 +58,7 @@ export async function runProgram(argv: readonly string[], entries: readonly Comm
     session.finish();
     return 0;
   } catch (error) {
-    // After Ctrl+C, the work that it has ended is no news.
+    // The user has pressed Ctrl+C, and needs no message about the aborted work.
     if (io.signal.aborted && error instanceof Error && error.name === 'AbortError') return 130;
     const shown = error instanceof FlagError ? new UsageError(error.message) : error;
     const { text, exitCode } = explainError(shown, path, flagValues);

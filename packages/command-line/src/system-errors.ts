@@ -47,13 +47,13 @@ const forms: readonly { pattern: RegExp; explain(parts: readonly string[], flags
 export function describeSystemErrors(text: string, flags: GivenFlags = {}): string {
   let result = text;
   for (const { pattern, explain } of forms) {
-    const matches = [...result.matchAll(pattern)];
-    for (const match of matches.toReversed()) {
-      const { problem, remedy } = explain(match.slice(1), flags);
-      const rest = result.slice(match.index + match[0].length);
-      const sentence = remedy === undefined || rest.trim() !== '' ? problem : `${problem}. ${remedy}`;
-      result = result.slice(0, match.index) + sentence + rest;
-    }
+    const end = result.trimEnd().length;
+    result = result.replace(pattern, (message: string, ...rest: unknown[]) => {
+      // The groups of the pattern are followed by the position of the match and the whole text.
+      const { problem, remedy } = explain(rest.slice(0, -2) as string[], flags);
+      const isLast = (rest.at(-2) as number) + message.length >= end;
+      return remedy !== undefined && isLast ? `${problem}. ${remedy}` : problem;
+    });
   }
   return result;
 }

@@ -1,5 +1,6 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { explainOwnError } from '@wherry/command-line/explain-error';
 import type { Command } from 'commander';
 import { checkoutRoot } from './replacements.ts';
 import { serve, type Files } from './serve.ts';
@@ -21,9 +22,7 @@ export async function runBuildCommand(program: Command, name: string, build: () 
       if (options.serve) console.log(`Open http://127.0.0.1:${await serve(files, options.port)}/ (Ctrl-C stops).`);
     })
     .parseAsync()
-    .catch(({ code, message }: NodeJS.ErrnoException) =>
-      program.error(`error: ${code === 'EADDRINUSE' ? 'the port is in use. Choose another one with --port' : message}`),
-    );
+    .catch((error: unknown) => program.error(explainOwnError(error, program.opts()).trimEnd()));
 }
 
 /** Fills an empty folder, or replaces an earlier build. */

@@ -28,12 +28,16 @@ export function exactArguments(...names: string[]): (invocation: Pick<Invocation
 export const noArguments: ReturnType<typeof exactArguments> = exactArguments();
 
 /**
- * For the commands that create and remove a cluster. They must not work on this host's cluster if the user means another.
+ * Keeps `up`, `down` and `reset` from changing this host's cluster if the command line suggests another one.
  * @param advice how to choose another cluster or host
  */
-export function rejectOtherTarget({ args, session }: Pick<Invocation, 'args' | 'session'>, advice: string): void {
+export function rejectOtherTarget(
+  { args, flags, session }: Pick<Invocation, 'args' | 'flags' | 'session'>,
+  advice: string,
+): void {
   const { namespace = 'default', context = wherryContext } = session.flags;
   if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}; ${advice}`);
+  if (flags['name'] || flags['home']) return;
   if (namespace !== 'default') throw new UsageError(`-n is short for --namespace, which selects no cluster; ${advice}`);
   if (context !== wherryContext) throw new UsageError(`--context selects no cluster for this command; ${advice}`);
 }

@@ -5,8 +5,9 @@ import { askForSecret, confirm } from './output.ts';
 
 /** Returns a terminal on which the user types the keys. */
 function terminalWith(keys: string): Io {
-  const [stdin, stderr] = [0, 1].map(() => Object.assign(new PassThrough(), { isTTY: true }));
-  stdin!.write(keys);
+  const stdin = Object.assign(new PassThrough(), { isTTY: true });
+  const stderr = Object.assign(new PassThrough(), { isTTY: true });
+  stdin.write(keys);
   return { stdin, stderr, signal: new AbortController().signal } as unknown as Io;
 }
 

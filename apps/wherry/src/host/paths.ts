@@ -63,8 +63,8 @@ export function apiserverListPath({ state }: Pick<ClusterPaths, 'state'>, daemon
 }
 
 /** Returns a `wherry` command for the user to run, with the --home of this cluster if it has one. */
-export function commandFor({ home }: Pick<ClusterPaths, 'home'>, args: string): string {
-  return home === defaultHome ? `wherry ${args}` : `wherry ${args} --home=${shellWord(home)}`;
+export function commandFor({ home }: Pick<ClusterPaths, 'home'>, args: string, program = 'wherry'): string {
+  return home === defaultHome ? `${program} ${args}` : `${program} ${args} --home=${shellWord(home)}`;
 }
 
 /** Returns the paths of the default cluster on a host whose root folder is `disk`. */

@@ -51,7 +51,7 @@ function withNeeds(spec: CommandSpec, declaration: NeedsDeclaration): CommandSpe
   return { ...spec, ...declaration, checkArguments, run: (invocation) => run(invocation).catch(throwWithOwnMessage) };
 }
 
-/** By the rules of kubectl, `-name=dev` is the namespace `ame=dev`. So `down -name=dev` would remove another cluster. */
+/** The parser reads `-name=dev` as `-n ame=dev`, as kubectl does. `down -name=dev` would remove the host's cluster. */
 function rejectSingleDash({ argv }: Invocation, flags: Flags): void {
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
   for (const word of argv.slice(0, end)) {
@@ -69,7 +69,7 @@ function warnOfUnusedNamespace({ session, path, err }: Invocation, needs: readon
   err(`Warning: -n is short for --namespace, which has no effect on "${path}"\n`);
 }
 
-/** For kubectl's commands, only the root cause of an error is printed. Here, the error itself says what has failed. */
+/** Keeps the message of an error, which says what has failed. kubectl's commands print only its root cause. */
 function throwWithOwnMessage(error: unknown): never {
   const hasOwnForm = [CliError, UnprefixedError, SilentExit, MultipleErrors].some((kind) => error instanceof kind);
   if (hasOwnForm || isBug(error) || statusOf(error) !== undefined || (error as Error).name === 'AbortError')

@@ -61,7 +61,14 @@ test.each([
 ])('%s is refused, because it would change another cluster than the user means', async (line, message) => {
   // With this flag, the command would end at its arguments even without the check.
   const harmless = { down: '--keep-data --delete-volumes', up: '--registry-port=1', reset: '--dry-run' };
-  expect(await errorOf(`${line} ${harmless[line.split(' ')[0] as keyof typeof harmless]}`)).toContain(message);
+  const words = line.split(' ');
+  const flags = harmless[words[0] as keyof typeof harmless].split(' ');
+  expect((await runCommand([...words, ...flags], { folder })).err).toContain(message);
+});
+
+test('--context is accepted beside --name, which leaves no doubt about the cluster', async () => {
+  const line = 'down --name=dev --context=wherry-dev --keep-data --delete-volumes';
+  expect((await runCommand(line.split(' '), { folder })).err).toContain('cannot be used together');
 });
 
 test('play takes a flag with one dash neither for a namespace nor silently', async () => {

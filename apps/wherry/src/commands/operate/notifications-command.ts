@@ -1,11 +1,9 @@
-import { shellWord } from '@wherry/basics';
 import { typedCommandAsRoot } from '@wherry/bundle/typed-command';
 import { type CommandSpec, type Invocation, type Io, readInput, string } from '@wherry/command-line';
 import { failOnProblems } from '../../checks/host-checks.ts';
 import { formatOf, notificationProblems, type NotificationSettings } from '../../config/notification-settings.ts';
 import { parseYamlDocuments } from '../../config/yaml-documents.ts';
-import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import { homeArgs } from '../../host/processes/processes.ts';
+import { type ClusterPaths, clusterPaths, commandFor } from '../../host/paths.ts';
 import { changeNotifications, checkAndNotify, testNotifications } from '../../life-cycle/notifications/notify.ts';
 import { homeFlag } from '../flags.ts';
 import { defineClusterCommand } from '../needs/define.ts';
@@ -40,7 +38,7 @@ sudo wherry notifications enable -f notifications.yaml`,
     const paths = pathsOf(invocation);
     const settings = await readSettings(invocation.flags.filename, invocation.io);
     await changeNotifications(paths, settings);
-    const test = [typedCommandAsRoot(), 'notifications test', ...homeArgs(paths).map(shellWord)].join(' ');
+    const test = commandFor(paths, 'notifications test', typedCommandAsRoot());
     invocation.out(`This host sends notifications to ${formatOf(settings)}. To try them, run: ${test}\n`);
   },
 });

@@ -38,7 +38,7 @@ supervisor is killed, the daemons keep running, and the next supervisor takes th
     const { flags, err } = invocation;
     const paths = clusterPaths(flags.home || undefined);
     const exitsWhenEmpty = flags['exit-when-empty'] || flags['only-hanging'];
-    // The supervisor would end with a stack trace.
+    // A missing permission must fail here, because the supervisor would report it with a stack trace.
     mkdirSync(paths.run, { recursive: true });
     // An init system may start the supervisor before the host has joined.
     if (!hasCluster(paths) && !exitsWhenEmpty && flags['network-of'] === '') {

@@ -39,12 +39,8 @@ The Node object stays in the cluster. Delete it with "kubectl delete node NAME".
       runtimeEndpoint: givenRuntime(flags),
       deleteVolumes: flags['delete-volumes'],
     };
-    const note = noteOnNamedClusters(flags.home, (name) => [
-      'down',
-      '--name',
-      name,
-      ...(flags['dry-run'] ? ['--dry-run'] : []),
-    ]);
+    const dryRun = flags['dry-run'] ? ['--dry-run'] : [];
+    const note = noteOnNamedClusters(flags.home, (name) => ['down', '--name', name, ...dryRun]);
     if (flags['dry-run']) return out(previewReset(options) + note);
     if (!flags.force && !flags.yes) await confirmReset(io, paths.home, options.deleteVolumes);
     await reset(options);

@@ -1,4 +1,3 @@
-import { shellWord } from '@wherry/basics';
 import { typedCommand, typedCommandAsRoot } from '@wherry/bundle/typed-command';
 import type { RestClient } from '@wherry/client';
 import { addOns } from '../../add-ons/add-on-list.ts';
@@ -31,8 +30,7 @@ import { readHost, singleHost, readJoinedHost, writeHost, updateHost } from '../
 import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { hostNetworks } from '../../host/network/host-address.ts';
 import { chooseAddresses, waitForAddresses } from '../../host/network/node-addresses.ts';
-import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import { homeArgs } from '../../host/processes/processes.ts';
+import { type ClusterPaths, clusterPaths, commandFor } from '../../host/paths.ts';
 import { Progress, runInBackground } from '../../host/progress.ts';
 import { playHint } from '../../host/requirements.ts';
 import { countControlPlanes } from '../../host/store-folders.ts';
@@ -188,19 +186,17 @@ async function runDemo(
 
 function nextSteps(paths: ClusterPaths, kubeconfig: string, demo: boolean): string {
   const kubectl = kubectlCommand();
-  const home = homeArgs(paths)
-    .map((arg) => ` ${shellWord(arg)}`)
-    .join('');
+  const asRoot = (args: string): string => commandFor(paths, args, typedCommandAsRoot());
   const withDemo: Suggestion[] = [
     [`${kubectl} scale deployment demo --replicas=5`],
     [`${kubectl} delete pod -l app=demo`, 'the pods are replaced'],
     [`${kubectl} logs -f deployment/demo`],
   ];
-  const withoutDemo: Suggestion[] = [[`${typedCommandAsRoot()} up${home}`, 'deploys the demo']];
+  const withoutDemo: Suggestion[] = [[asRoot('up'), 'deploys the demo']];
   return `\nThe cluster is up. Try:\n${formatSuggestions([
     [`${kubectl} get nodes,pods,services -A`, `context "wherry" in ${kubeconfig}`],
     [`${typedCommand()} get pods -A -w`, "Wherry's own CLI, with the commands and flags of kubectl"],
     ...(demo ? withDemo : withoutDemo),
-    [`${typedCommandAsRoot()} down${home}`, 'removes the cluster, but keeps the data of PersistentVolumes'],
+    [asRoot('down'), 'removes the cluster, but keeps the data of PersistentVolumes'],
   ])}`;
 }

@@ -3,6 +3,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { leases, nodes } from '@wherry/api';
 import { hostOfUrl, shellWord } from '@wherry/basics';
+import { typedCommandAsRoot } from '@wherry/bundle/typed-command';
 import { restoreStore } from '@wherry/store/backup';
 import { buildDemoImage, isDemoImageUsed } from '../../add-ons/images/demo.ts';
 import { demoImage, recordImage, wantedImages } from '../../add-ons/images/image-record.ts';
@@ -13,7 +14,7 @@ import { setupOf } from '../../config/setup.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { writeHost } from '../../host/host.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
+import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { apiserverDataFolder } from '../../host/store-folders.ts';
 import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
@@ -121,12 +122,21 @@ export async function startReplacedStore(
   await new Progress().step('controllers', () => waitForSignature(admin, token));
 }
 
-/** Builds the image of the demo, if the restored objects need it. The maintenance then keeps it, as after `up`. */
+/**
+ * Builds the image of the demo, if the restored objects need it. The maintenance then keeps it, as after `up`. A failure
+ * is only a warning, because the restore is complete, and the user needs its further instructions.
+ */
 export async function restoreDemoImage(paths: ClusterPaths, { runtimeEndpoint }: Host): Promise<void> {
-  await using admin = hostAdminClient(paths);
-  if (wantedImages(paths).includes(demoImage) || !(await isDemoImageUsed(admin))) return;
-  await new Progress().step('demo image', async () => buildDemoImage(await requireHostRuntime(runtimeEndpoint)));
-  recordImage(paths, demoImage);
+  const progress = new Progress();
+  try {
+    await using admin = hostAdminClient(paths);
+    if (wantedImages(paths).includes(demoImage) || !(await isDemoImageUsed(admin))) return;
+    await progress.step('demo image', async () => buildDemoImage(await requireHostRuntime(runtimeEndpoint)));
+    recordImage(paths, demoImage);
+  } catch (error) {
+    const remedy = commandFor(paths, 'maintain --demo-image', typedCommandAsRoot());
+    progress.warn(`the image of the demo was not built (${(error as Error).message}). If pods need it, run: ${remedy}`);
+  }
 }
 
 /** Returns advice about the lost control planes of a restored cluster, whose pods would be missing for five minutes. */

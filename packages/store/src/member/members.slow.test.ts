@@ -1,8 +1,8 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, cpSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
+import { freePort } from '@wherry/harness/free-port';
 import { eventually } from '@wherry/harness/wait';
 import { readStoppedMember, restoreStore } from '../backup.ts';
 import type { StorageError } from '../interface/storage.ts';
@@ -172,9 +172,5 @@ function leaderOf(stores: ReadonlyMap<string, Store>): string {
 }
 
 async function freeUrl(): Promise<string> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await new Promise((resolve) => server.once('listening', resolve));
-  const { port } = server.address() as { port: number };
-  await new Promise((resolve) => server.close(resolve));
-  return `http://127.0.0.1:${port}`;
+  return `http://127.0.0.1:${await freePort()}`;
 }
